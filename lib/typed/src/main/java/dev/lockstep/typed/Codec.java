@@ -1,5 +1,8 @@
 package dev.lockstep.typed;
 
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +21,26 @@ interface Codec {
 
   /** Reads the next value, or throws {@link Mismatch}. */
   Object read(JsonReader in, int version);
+
+  /**
+   * The order of sets and of a map's keys, which enters bytes and so is fixed. Two values are equal
+   * in it if they have the same JSON in this version.
+   */
+  int compare(Object first, Object second, int version);
+
+  default Comparator<Object> order(int version) {
+    return (first, second) -> compare(first, second, version);
+  }
+
+  /** Compares two collections of such values: by size, and then value by value. */
+  default int compareEach(Collection<?> first, Collection<?> second, int version) {
+    int order = Integer.compare(first.size(), second.size());
+    Iterator<?> others = second.iterator();
+    for (Iterator<?> each = first.iterator(); order == 0 && each.hasNext(); ) {
+      order = compare(Mismatch.present(each.next()), Mismatch.present(others.next()), version);
+    }
+    return order;
+  }
 
   /**
    * Adds one line for each part of the type. Services store these lines, so their form is fixed.

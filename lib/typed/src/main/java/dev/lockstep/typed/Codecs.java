@@ -1,12 +1,18 @@
 package dev.lockstep.typed;
 
 import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
+import java.lang.reflect.WildcardType;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.Currency;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
@@ -14,66 +20,98 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Codecs {
   private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,63}");
+  private static final Set<Class<?>> CONTAINERS =
+      Set.of(List.class, Set.class, SortedSet.class, Map.class, Optional.class);
 
   private Codecs() {}
 
   static Codec of(Type type, String where) {
+    return of(DeclaredType.of(type), where);
+  }
+
+  static Codec of(DeclaredType type, String where) {
     return of(type, where, 0);
   }
 
-  private static Codec of(Type type, String where, int depth) {
+  private static Codec of(DeclaredType type, String where, int depth) {
     if (depth >= CanonicalJson.MAX_DEPTH) {
       throw new IllegalArgumentException(
           where
               + " is in a type that contains itself, or has over "
               + CanonicalJson.MAX_DEPTH
               + " levels; refer to other values by their keys");
-    } else if (type instanceof ParameterizedType generic) {
-      return container(generic, where, depth + 1);
-    } else if (type instanceof Class<?> known) {
-      Codec scalar = ScalarCodec.ALL.get(known);
-      try {
-        if (scalar != null) {
-          return scalar;
-        } else if (known.isEnum()) {
-          return new EnumCodec(known);
-        } else if (known.isRecord()) {
-          return new RecordCodec(known, (part, name) -> of(part, name, depth + 1));
-        }
-      } catch (ReflectiveOperationException e) {
-        throw new IllegalArgumentException(
-            where + " has the incomplete class " + known.getName(), e);
-      }
     }
-    throw refusal(type, where);
+    Class<?> raw = type.raw();
+    BiFunction<DeclaredType, String, Codec> parts = (part, name) -> of(part, name, depth + 1);
+    Codec scalar = ScalarCodec.ALL.getOrDefault(raw, TimeCodecs.ALL.get(raw));
+    try {
+      if (scalar != null) {
+        return scalar;
+      } else if (raw == Currency.class) {
+        return CurrencyCodec.CODEC;
+      } else if (raw.isAnnotationPresent(AsString.class)) {
+        return AsStringCodec.of(raw);
+      } else if (raw.isEnum()) {
+        return new EnumCodec(raw);
+      } else if (raw.isRecord()) {
+        return RecordCodec.of(type, parts);
+      } else if (raw.isInterface() && raw.isSealed()) {
+        return new SealedCodec(type, parts);
+      }
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalArgumentException(where + " has the incomplete class " + raw.getName(), e);
+    }
+    if (!CONTAINERS.contains(raw) || type.arguments().isEmpty()) {
+      throw refusal(type, where, advice(type));
+    }
+    return container(
+        type, type.arguments().stream().map(each -> parts.apply(each, where)).toList(), where);
   }
 
-  private static Codec container(ParameterizedType type, String where, int depth) {
-    Type[] arguments = type.getActualTypeArguments();
-    if (type.getRawType().equals(List.class)) {
-      return new ContainerCodec.OfList(of(arguments[0], where, depth));
-    } else if (type.getRawType().equals(Map.class) && arguments[0].equals(String.class)) {
-      return new ContainerCodec.OfMap(of(arguments[1], where, depth));
-    } else if (type.getRawType().equals(Optional.class)) {
-      Codec element = of(arguments[0], where, depth);
-      if (!(element instanceof ContainerCodec.OfOptional)) {
-        return new ContainerCodec.OfOptional(element);
+  private static Codec container(DeclaredType type, List<Codec> arguments, String where) {
+    Class<?> raw = type.raw();
+    Codec first = arguments.get(0);
+    if (raw == List.class) {
+      return new ContainerCodec.OfList(first);
+    } else if (raw == Optional.class) {
+      if (first instanceof ContainerCodec.OfOptional) {
+        throw refusal(type, where, "has two empty values, but JSON has one; use one Optional");
       }
+      return new ContainerCodec.OfOptional(first);
+    } else if (raw == Map.class) {
+      if (first instanceof WordCodec keys) {
+        return new MapCodec(keys, type.arguments().get(0).raw() == String.class, arguments.get(1));
+      }
+      throw refusal(
+          type, where, "has keys that are not one text each; mark theirs @AsString, or use a List");
+    } else if (raw == SortedSet.class
+        && !Comparable.class.isAssignableFrom(type.arguments().get(0).raw())) {
+      throw refusal(type, where, "has elements that are not Comparable; use a Set");
     }
-    throw refusal(type, where);
+    return new SetCodec(first, raw == SortedSet.class);
   }
 
-  private static IllegalArgumentException refusal(Type type, String where) {
-    boolean isFloat =
-        Set.<Type>of(double.class, float.class, Double.class, Float.class).contains(type);
+  private static String advice(DeclaredType type) {
+    Class<?> raw = type.raw();
+    if (type.source() instanceof TypeVariable || CONTAINERS.contains(raw)) {
+      return "is not fully known here; write the type argument, as in Page<Order>. Where a Class is"
+          + " needed, wrap that in a record";
+    } else if (type.source() instanceof WildcardType) {
+      return "is a wildcard; name one type";
+    } else if (raw == ZonedDateTime.class || raw == ZoneId.class) {
+      return "depends on each JDK's rules of time zones; use OffsetDateTime or ZoneOffset, and a"
+          + " String for the name of a zone";
+    } else if (Set.of(double.class, float.class, Double.class, Float.class).contains(raw)) {
+      return "has no deterministic encoding; use long or BigDecimal";
+    }
+    return "has no deterministic encoding; use a record, a sealed interface of records, an enum, a"
+        + " class with @AsString, List, Set, SortedSet, Map, Optional, String, int, long, boolean,"
+        + " BigDecimal, byte[], a type of java.time, Currency, UUID or ClientIdentity";
+  }
+
+  private static IllegalArgumentException refusal(DeclaredType type, String where, String why) {
     return new IllegalArgumentException(
-        where
-            + " has the type "
-            + type.getTypeName()
-            + ", which has no deterministic encoding; use "
-            + (isFloat
-                ? "long or BigDecimal"
-                : "a record, an enum, List<T>, Map<String, T>, Optional<T>, String, int, long, boolean, BigDecimal, byte[], Instant, Duration, LocalDate, UUID or ClientIdentity"));
+        where + " has the type " + type.source().getTypeName() + ", which " + why);
   }
 
   static int since(AnnotatedElement element) {

@@ -1,12 +1,8 @@
 package dev.lockstep.typed;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /** A type that holds values of another one. What it reads is unmodifiable. */
@@ -31,6 +27,15 @@ interface ContainerCodec extends Codec {
     @Override
     public Object read(JsonReader in, int version) {
       return in.takeNull() ? Optional.empty() : Optional.of(element.read(in, version));
+    }
+
+    @Override
+    public int compare(Object first, Object second, int version) {
+      Optional<?> one = (Optional<?>) first;
+      Optional<?> other = (Optional<?>) second;
+      return one.isPresent() && other.isPresent()
+          ? element.compare(one.get(), other.get(), version)
+          : Boolean.compare(one.isPresent(), other.isPresent());
     }
 
     @Override
@@ -75,6 +80,11 @@ interface ContainerCodec extends Codec {
     }
 
     @Override
+    public int compare(Object first, Object second, int version) {
+      return element.compareEach((List<?>) first, (List<?>) second, version);
+    }
+
+    @Override
     public void describe(String path, int version, List<String> lines) {
       element.describe(path + "[]", version, lines);
     }
@@ -87,52 +97,6 @@ interface ContainerCodec extends Codec {
     @Override
     public Object absent() {
       return List.of();
-    }
-  }
-
-  /** An object with any keys, sorted both when it is written and when it is read. */
-  record OfMap(Codec element) implements ContainerCodec {
-    @Override
-    public void write(Object value, StringBuilder out, int version) {
-      int start = out.append('{').length();
-      new TreeMap<Object, Object>((Map<?, ?>) value)
-          .forEach(
-              (key, each) -> {
-                CanonicalJson.quote((String) key, out.length() == start ? out : out.append(','));
-                element.write(Mismatch.present(each), out.append(':'), version);
-              });
-      out.append('}');
-    }
-
-    @Override
-    public Object read(JsonReader in, int version) {
-      SortedMap<String, Object> all = new TreeMap<>();
-      for (boolean more = in.firstField(); more; more = in.nextField()) {
-        String key = in.name();
-        try {
-          if (all.put(key, element.read(in, version)) != null) {
-            throw new Mismatch("is given twice");
-          }
-        } catch (Mismatch e) {
-          throw e.in(key);
-        }
-      }
-      return Collections.unmodifiableSortedMap(all);
-    }
-
-    @Override
-    public void describe(String path, int version, List<String> lines) {
-      element.describe(path + "{}", version, lines);
-    }
-
-    @Override
-    public String schema(int version) {
-      return "\"type\":\"object\",\"additionalProperties\":{" + element.schema(version) + "}";
-    }
-
-    @Override
-    public Object absent() {
-      return Map.of();
     }
   }
 }

@@ -8,19 +8,22 @@ import org.jspecify.annotations.NullMarked;
 
 /** An enum, as the name of its constant. */
 @NullMarked
-final class EnumCodec implements Codec {
+final class EnumCodec implements WordCodec {
   private record Constant(Object value, int since) {}
 
+  private final Class<?> type;
   private final SortedMap<String, Constant> constants = new TreeMap<>();
 
   EnumCodec(Class<?> type) throws NoSuchFieldException {
+    this.type = type;
     for (Object each : type.getEnumConstants()) {
       String name = ((Enum<?>) each).name();
       constants.put(name, new Constant(each, Codecs.since(type.getField(name))));
     }
   }
 
-  private Object find(String name, int version) {
+  @Override
+  public Object parse(String name, int version) {
     Constant found = constants.get(name);
     if (found == null || found.since > version) {
       throw new Mismatch("must be one of " + names(version));
@@ -36,13 +39,24 @@ final class EnumCodec implements Codec {
   }
 
   @Override
+  public String print(Object value, int version) {
+    return ((Enum<?>) parse(((Enum<?>) value).name(), version)).name();
+  }
+
+  @Override
   public void write(Object value, StringBuilder out, int version) {
-    CanonicalJson.quote(((Enum<?>) find(((Enum<?>) value).name(), version)).name(), out);
+    CanonicalJson.quote(print(value, version), out);
+  }
+
+  /** By name, because the constants may change their places. */
+  @Override
+  public int compare(Object first, Object second, int version) {
+    return ((Enum<?>) type.cast(first)).name().compareTo(((Enum<?>) type.cast(second)).name());
   }
 
   @Override
   public Object read(JsonReader in, int version) {
-    return find(in.kind() == JsonReader.Kind.STRING ? in.scalar() : "", version);
+    return parse(in.kind() == JsonReader.Kind.STRING ? in.scalar() : "", version);
   }
 
   @Override

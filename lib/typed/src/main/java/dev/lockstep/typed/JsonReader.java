@@ -45,6 +45,15 @@ final class JsonReader {
     }
   }
 
+  int position() {
+    return at;
+  }
+
+  /** Returns to an earlier {@link #position}. */
+  void rewind(int position) {
+    at = position;
+  }
+
   private int current() {
     return at < bytes.length ? bytes[at] & 0xff : END;
   }

@@ -5,138 +5,203 @@ import static java.util.Objects.requireNonNull;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
-import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record, as an object whose fields are sorted by name. So the order of its components may
- * change.
+ * A record or a list of parameters, as an object whose fields are sorted by name. So the order of
+ * their declarations may change.
  */
 @NullMarked
 final class RecordCodec implements Codec {
-  private record Part(String name, int index, Codec codec, int since, Method accessor) {
+  record Field(String name, Codec codec, int since, Function<Object, @Nullable Object> getter) {
     boolean isRequired() {
       return since == 1 && !(codec instanceof ContainerCodec.OfOptional);
     }
-  }
 
-  private final Constructor<?> constructor;
-  private final Map<String, Part> byName = new HashMap<>();
-  private final List<Part> sorted;
-
-  RecordCodec(Class<?> type, BiFunction<Type, String, Codec> codecs) throws NoSuchMethodException {
-    for (RecordComponent each : type.getRecordComponents()) {
-      String where = type.getSimpleName() + "." + each.getName();
-      Part part =
-          new Part(
-              each.getName(),
-              byName.size(),
-              codecs.apply(each.getGenericType(), where),
-              Codecs.since(each),
-              each.getAccessor());
-      if (!part.isRequired() && part.codec.absent() == null) {
+    /** Refuses a later field for which earlier data has no value. */
+    Field checked(String where) {
+      if (!isRequired() && codec.absent() == null) {
         throw new IllegalArgumentException(
             where + " has @Since, so earlier data lacks it; make it an Optional");
       }
-      part.accessor.setAccessible(true);
-      byName.put(part.name, part);
+      return this;
     }
-    sorted = List.copyOf(new TreeMap<>(byName).values());
-    constructor = Reflection.canonicalConstructor(type);
+
+    private Object in(Object holder) {
+      return Mismatch.present(getter.apply(holder));
+    }
+  }
+
+  private final String title;
+  private final List<Field> declared;
+  private final List<Field> sorted;
+  private final Map<String, Integer> indexes = new HashMap<>();
+  private final Function<Object[], Object> creator;
+
+  /** The creator gets the values in the order of the fields here. */
+  RecordCodec(String title, List<Field> declared, Function<Object[], Object> creator) {
+    this(
+        title,
+        declared,
+        declared.stream().sorted(Comparator.comparing(Field::name)).toList(),
+        creator);
+  }
+
+  private RecordCodec(
+      String title, List<Field> declared, List<Field> sorted, Function<Object[], Object> creator) {
+    this.title = title;
+    this.declared = declared;
+    this.sorted = sorted;
+    this.creator = creator;
+    declared.forEach(field -> indexes.put(field.name, indexes.size()));
+  }
+
+  static RecordCodec of(DeclaredType type, BiFunction<DeclaredType, String, Codec> codecs)
+      throws NoSuchMethodException {
+    Class<?> raw = type.raw();
+    List<Field> fields = new ArrayList<>();
+    for (RecordComponent each : raw.getRecordComponents()) {
+      String where = raw.getSimpleName() + "." + each.getName();
+      Codec codec = codecs.apply(type.member(each.getGenericType()), where);
+      Method accessor = each.getAccessor();
+      accessor.setAccessible(true);
+      fields.add(
+          new Field(
+                  each.getName(),
+                  codec,
+                  Codecs.since(each),
+                  value -> Reflection.get(accessor, raw.cast(value)))
+              .checked(where));
+    }
+    Constructor<?> constructor = Reflection.canonicalConstructor(raw);
+    return new RecordCodec(type.title(), fields, values -> Reflection.create(constructor, values));
+  }
+
+  /** The same with a field before all others, which the creator does not get. */
+  RecordCodec startingWith(String newTitle, Field first) {
+    return new RecordCodec(
+        newTitle,
+        Stream.concat(declared.stream(), Stream.of(first)).toList(),
+        Stream.concat(Stream.of(first), sorted.stream()).toList(),
+        values -> creator.apply(Arrays.copyOf(values, declared.size())));
   }
 
   @Override
   public void write(Object value, StringBuilder out, int version) {
     int start = out.append('{').length();
-    for (Part part : sorted) {
+    for (Field field : sorted) {
       try {
-        if (part.since <= version) {
-          write(
-              part, Mismatch.present(Reflection.invoke(part.accessor, value)), out, start, version);
+        if (field.since <= version) {
+          write(field, field.in(value), out, start, version);
         }
       } catch (Mismatch e) {
-        throw e.in(part.name);
+        throw e.in(field.name);
       }
     }
     out.append('}');
   }
 
-  private static void write(Part part, Object field, StringBuilder out, int start, int version) {
-    boolean mayOmit = field instanceof Optional || (version == CLIENT && part.since > 1);
-    if (!mayOmit || !field.equals(part.codec.absent())) {
-      out.append(out.length() == start ? "\"" : ",\"").append(part.name).append("\":");
-      part.codec.write(field, out, version);
+  private static void write(Field field, Object value, StringBuilder out, int start, int version) {
+    boolean mayOmit = value instanceof Optional || (version == CLIENT && field.since > 1);
+    if (!mayOmit || !value.equals(field.codec.absent())) {
+      out.append(out.length() == start ? "\"" : ",\"").append(field.name).append("\":");
+      field.codec.write(value, out, version);
     }
   }
 
   @Override
   public Object read(JsonReader in, int version) {
-    Object[] values = new Object[sorted.size()];
+    Object[] values = new Object[declared.size()];
+    int given = 0;
     for (boolean more = in.firstField(); more; more = in.nextField()) {
       String name = in.name();
       try {
-        readField(byName.get(name), in, version, values);
+        given += readField(indexes.get(name), in, version, values) ? 1 : 0;
       } catch (Mismatch e) {
         throw e.in(name);
       }
     }
-    for (Part part : sorted) {
-      if (values[part.index] == null && part.isRequired()) {
-        throw new Mismatch("is missing").in(part.name);
-      } else if (values[part.index] == null) {
-        values[part.index] = requireNonNull(part.codec.absent());
-      }
+    if (given < values.length) {
+      fillAbsent(values);
     }
     try {
-      return Reflection.create(constructor, values);
+      return creator.apply(values);
     } catch (IllegalArgumentException e) {
       throw new Mismatch("is not acceptable");
     }
   }
 
-  private static void readField(@Nullable Part part, JsonReader in, int version, Object[] values) {
-    if (part == null && version == CLIENT) {
+  /** Returns whether the field is one of this type's. */
+  private boolean readField(@Nullable Integer index, JsonReader in, int version, Object[] values) {
+    if (index == null && version == CLIENT) {
       in.skip();
-    } else if (part == null || part.since > version) {
+      return false;
+    } else if (index == null || declared.get(index).since > version) {
       throw new Mismatch("is unknown in version " + version + " of the service");
-    } else if (values[part.index] != null) {
+    } else if (values[index] != null) {
       throw new Mismatch("is given twice");
-    } else {
-      values[part.index] = part.codec.read(in, version);
+    }
+    values[index] = declared.get(index).codec.read(in, version);
+    return true;
+  }
+
+  private void fillAbsent(Object[] values) {
+    for (Field field : sorted) {
+      int index = requireNonNull(indexes.get(field.name));
+      if (values[index] == null && field.isRequired()) {
+        throw new Mismatch("is missing").in(field.name);
+      } else if (values[index] == null) {
+        values[index] = requireNonNull(field.codec.absent());
+      }
     }
   }
 
-  private Stream<Part> parts(int version) {
-    return sorted.stream().filter(part -> part.since <= version);
+  @Override
+  public int compare(Object first, Object second, int version) {
+    for (Field field : sorted) {
+      int order =
+          field.since > version ? 0 : field.codec.compare(field.in(first), field.in(second), version);
+      if (order != 0) {
+        return order;
+      }
+    }
+    return 0;
+  }
+
+  private Stream<Field> fields(int version) {
+    return sorted.stream().filter(field -> field.since <= version);
   }
 
   @Override
   public void describe(String path, int version, List<String> lines) {
     lines.add(path + ": object");
-    parts(version).forEach(part -> part.codec.describe(path + "." + part.name, version, lines));
+    fields(version).forEach(field -> field.codec.describe(path + "." + field.name, version, lines));
   }
 
   @Override
   public String schema(int version) {
     String required =
-        parts(version)
-            .filter(Part::isRequired)
-            .map(part -> '"' + part.name + '"')
+        fields(version)
+            .filter(Field::isRequired)
+            .map(field -> '"' + field.name + '"')
             .collect(Collectors.joining(","));
     return "\"type\":\"object\",\"title\":\""
-        + constructor.getDeclaringClass().getSimpleName()
+        + title
         + "\",\"properties\":{"
-        + parts(version)
-            .map(part -> '"' + part.name + "\":{" + part.codec.schema(version) + "}")
+        + fields(version)
+            .map(field -> '"' + field.name + "\":{" + field.codec.schema(version) + "}")
             .collect(Collectors.joining(","))
         + (required.isEmpty() ? "}" : "},\"required\":[" + required + "]");
   }
@@ -144,7 +209,7 @@ final class RecordCodec implements Codec {
   @Override
   public int newestVersion() {
     return sorted.stream()
-        .mapToInt(part -> Math.max(part.since, part.codec.newestVersion()))
+        .mapToInt(field -> Math.max(field.since, field.codec.newestVersion()))
         .max()
         .orElse(1);
   }

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** Calls the author's code, and lets its exceptions through as they are. */
 @NullMarked
 final class Reflection {
+  private static final Object[] NO_ARGUMENTS = {};
+
   private Reflection() {}
 
   static Constructor<?> canonicalConstructor(Class<?> type) throws NoSuchMethodException {
@@ -31,7 +33,11 @@ final class Reflection {
     }
   }
 
-  static @Nullable Object invoke(Method method, Object target, Object... arguments) {
+  static @Nullable Object get(Method accessor, Object target) {
+    return invoke(accessor, target, NO_ARGUMENTS);
+  }
+
+  static @Nullable Object invoke(Method method, @Nullable Object target, Object... arguments) {
     try {
       return method.invoke(target, arguments);
     } catch (ReflectiveOperationException e) {

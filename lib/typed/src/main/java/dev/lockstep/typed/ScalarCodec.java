@@ -3,16 +3,14 @@ package dev.lockstep.typed;
 import dev.lockstep.api.ClientIdentity;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.OffsetDateTime;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -30,27 +28,38 @@ record ScalarCodec(
     String expected,
     JsonReader.Kind kind,
     Function<String, Object> parser,
-    BiConsumer<Object, StringBuilder> printer,
+    Function<Object, String> printer,
+    Comparator<Object> order,
     @Nullable Object absent)
-    implements Codec {
-  /** A year outside 0000 to 9999 has a sign, as in ISO 8601. */
-  private static final String DATE = "([0-9]{4}|\\+[0-9]{5,10}|-[0-9]{4,10})-[0-9]{2}-[0-9]{2}";
+    implements WordCodec {
+  @SuppressWarnings("unchecked") // only for types that are comparable
+  static final Comparator<Object> NATURAL = (a, b) -> ((Comparable<Object>) a).compareTo(b);
 
-  private static final Pattern DECIMAL_FORM = Pattern.compile("-?[0-9]{1,100}(\\.[0-9]{1,100})?");
+  private static final WordCodec STRING =
+      new ScalarCodec(
+          "string",
+          type("string", ""),
+          "a string in quotes",
+          JsonReader.Kind.STRING,
+          CanonicalJson::wellFormed,
+          String.class::cast,
+          NATURAL,
+          "");
 
-  private static final Codec BOOLEAN =
+  private static final WordCodec BOOLEAN =
       new ScalarCodec(
           "boolean",
           type("boolean", ""),
           "true or false",
           JsonReader.Kind.BOOLEAN,
           Boolean::valueOf,
-          (value, out) -> out.append(value),
+          Object::toString,
+          NATURAL,
           false);
-  private static final Codec INT = whole("int", 32, Integer::valueOf, 0);
-  private static final Codec LONG = whole("long", 64, Long::valueOf, 0L);
+  private static final WordCodec INT = whole("int", 32, Integer::valueOf, 0);
+  private static final WordCodec LONG = whole("long", 64, Long::valueOf, 0L);
 
-  static final Map<Class<?>, Codec> ALL =
+  static final Map<Class<?>, WordCodec> ALL =
       Map.ofEntries(
           Map.entry(boolean.class, BOOLEAN),
           Map.entry(Boolean.class, BOOLEAN),
@@ -58,15 +67,7 @@ record ScalarCodec(
           Map.entry(Integer.class, INT),
           Map.entry(long.class, LONG),
           Map.entry(Long.class, LONG),
-          Map.entry(
-              String.class,
-              text(
-                  "string",
-                  "",
-                  "a string in quotes",
-                  CanonicalJson::wellFormed,
-                  String.class::cast,
-                  "")),
+          Map.entry(String.class, STRING),
           Map.entry(
               byte[].class,
               text(
@@ -75,18 +76,19 @@ record ScalarCodec(
                   "a string in base64",
                   Base64.getDecoder()::decode,
                   value -> Base64.getEncoder().encodeToString((byte[]) value),
-                  null)),
+                  (a, b) -> Arrays.compareUnsigned((byte[]) a, (byte[]) b))),
           Map.entry(
               BigDecimal.class,
               new ScalarCodec(
-                  "decimal",
-                  type("number", ""),
-                  "a number like 12.50, with at most 100 digits on either side and no exponent",
-                  JsonReader.Kind.NUMBER,
-                  text -> new BigDecimal(matching(DECIMAL_FORM, text)),
-                  (value, out) ->
-                      out.append(matching(DECIMAL_FORM, ((BigDecimal) value).toPlainString())),
-                  BigDecimal.ZERO)),
+                      "decimal",
+                      type("number", ""),
+                      "a number like 12.50, with at most 100 digits on either side and no exponent",
+                      JsonReader.Kind.NUMBER,
+                      BigDecimal::new,
+                      value -> ((BigDecimal) value).toPlainString(),
+                      NATURAL.thenComparingInt(value -> Math.max(0, ((BigDecimal) value).scale())),
+                      BigDecimal.ZERO)
+                  .matching("-?[0-9]{1,100}(\\.[0-9]{1,100})?")),
           Map.entry(
               ClientIdentity.class,
               text(
@@ -95,95 +97,88 @@ record ScalarCodec(
                   "a client's identity like \"c12ab-34cd\"",
                   ClientIdentity::parse,
                   Object::toString,
-                  null)),
+                  Comparator.comparing(value -> ((ClientIdentity) value).uuid()))),
           Map.entry(
               UUID.class,
-              formed(
-                  "uuid",
-                  "a UUID",
-                  "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}",
-                  UUID::fromString)),
-          Map.entry(
-              Instant.class,
-              formed(
-                  "date-time",
-                  "a time like \"2030-01-31T12:00:00Z\"",
-                  DATE + "T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,9})?(Z|[+-][0-9]{2}:[0-9]{2})",
-                  ScalarCodec::instant)),
-          Map.entry(
-              LocalDate.class,
-              formed("date", "a date like \"2030-01-31\"", DATE, LocalDate::parse)),
-          Map.entry(
-              Duration.class,
-              formed(
-                  "duration",
-                  "a duration like \"PT1H30M\"",
-                  "-?P([0-9]{1,7}D)?(T(-?[0-9]{1,16}H)?(-?[0-9]{1,9}M)?(-?[0-9]{1,12}(\\.[0-9]{1,9})?S)?)?",
-                  Duration::parse)));
+              text("uuid", "uuid", "a UUID", UUID::fromString, Object::toString, NATURAL)
+                  .matching("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")));
 
-  /** Only an {@code Instant} reaches the years with ten digits. */
-  private static Instant instant(String text) {
-    return text.indexOf('-', 1) > 10 ? Instant.parse(text) : OffsetDateTime.parse(text).toInstant();
-  }
-
-  private static String type(String type, String format) {
+  static String type(String type, String format) {
     return "\"type\":\"" + type + (format.isEmpty() ? "" : "\",\"format\":\"" + format) + "\"";
   }
 
-  private static Codec whole(String name, int bits, Function<String, Object> parser, Object zero) {
+  private static WordCodec whole(
+      String name, int bits, Function<String, Object> parser, Object zero) {
     return new ScalarCodec(
         name,
         type("integer", "int" + bits),
         "a whole number of " + bits + " bits",
         JsonReader.Kind.NUMBER,
         parser,
-        (value, out) -> out.append(((Number) value).longValue()),
+        value -> Long.toString(((Number) value).longValue()),
+        NATURAL,
         zero);
   }
 
-  private static Codec text(
+  /** A type that is a JSON string, and has no empty value. */
+  static ScalarCodec text(
       String name,
       String format,
       String expected,
       Function<String, Object> parser,
       Function<Object, String> printer,
-      @Nullable Object absent) {
+      Comparator<Object> order) {
     return new ScalarCodec(
         name,
         type("string", format),
         expected,
         JsonReader.Kind.STRING,
         parser,
-        (value, out) -> CanonicalJson.quote(printer.apply(value), out),
-        absent);
-  }
-
-  private static Codec formed(
-      String format, String expected, String form, Function<String, Object> parser) {
-    Pattern pattern = Pattern.compile(form);
-    return text(
-        format,
-        format,
-        expected,
-        text -> parser.apply(matching(pattern, text)),
-        value -> matching(pattern, value.toString()),
+        printer,
+        order,
         null);
   }
 
-  private static String matching(Pattern pattern, String text) {
-    if (!pattern.matcher(text).matches()) {
-      throw new IllegalArgumentException();
+  /** The same for texts of this form only. */
+  ScalarCodec matching(String form) {
+    Pattern pattern = Pattern.compile(form);
+    UnaryOperator<String> guard =
+        text -> {
+          if (!pattern.matcher(text).matches()) {
+            throw mismatch();
+          }
+          return text;
+        };
+    return new ScalarCodec(
+        name, openApi, expected, kind, parser.compose(guard), printer.andThen(guard), order, absent);
+  }
+
+  @Override
+  public String print(Object value, int version) {
+    try {
+      return printer.apply(value);
+    } catch (IllegalArgumentException e) {
+      throw mismatch();
     }
-    return text;
   }
 
   @Override
   public void write(Object value, StringBuilder out, int version) {
-    try {
-      printer.accept(value, out);
-    } catch (IllegalArgumentException e) {
+    if (kind == JsonReader.Kind.STRING) {
+      CanonicalJson.quote(print(value, version), out);
+    } else {
+      out.append(print(value, version));
+    }
+  }
+
+  @Override
+  public Object parse(String text, int version) {
+    Object value = parsed(text);
+    // In a key, no grammar of JSON has refused "+7" or "yes".
+    if (kind != JsonReader.Kind.STRING && !print(value, version).equals(text)) {
       throw mismatch();
     }
+    return value;
   }
 
   @Override
@@ -191,8 +186,12 @@ record ScalarCodec(
     if (in.kind() != kind) {
       throw mismatch();
     }
+    return parsed(in.scalar());
+  }
+
+  private Object parsed(String text) {
     try {
-      return parser.apply(in.scalar());
+      return parser.apply(text);
     } catch (IllegalArgumentException | DateTimeException e) {
       throw mismatch();
     }
@@ -200,6 +199,11 @@ record ScalarCodec(
 
   private Mismatch mismatch() {
     return new Mismatch("must be " + expected);
+  }
+
+  @Override
+  public int compare(Object first, Object second, int version) {
+    return order.compare(first, second);
   }
 
   @Override

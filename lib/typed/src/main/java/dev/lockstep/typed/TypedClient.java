@@ -1,12 +1,12 @@
 package dev.lockstep.typed;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import dev.lockstep.api.CommandThrewException;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.Invoker;
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,6 +148,18 @@ public final class TypedClient<T> {
     }
   }
 
+  /** A default method runs at the caller, which is not what these annotations ask for. */
+  private static void requireLocal(Method method) {
+    if (method.isAnnotationPresent(Read.class) || method.isAnnotationPresent(Since.class)) {
+      throw new UnsupportedOperationException(
+          method.getDeclaringClass().getSimpleName()
+              + "."
+              + method.getName()
+              + " has @Read or @Since, but a default method never reaches the service; remove its"
+              + " body from the interface, or the annotation");
+    }
+  }
+
   private T proxy(Function<Call, @Nullable Object> handler) {
     return api.cast(
         Proxy.newProxyInstance(
@@ -159,16 +171,11 @@ public final class TypedClient<T> {
                     ? self == arguments[0]
                     : method.invoke(this);
               } else if (method.isDefault()) {
+                requireLocal(method);
                 return InvocationHandler.invokeDefault(self, method, arguments);
               }
               TypedMethod typed = requireNonNull(methods.get(method.getName()));
-              return handler.apply(
-                  new Call(
-                      typed,
-                      typed.takesArgument()
-                          ? CanonicalJson.write(
-                              method.getName() + " ", typed.argument(), arguments[0], Codec.CLIENT)
-                          : method.getName().getBytes(UTF_8)));
+              return handler.apply(new Call(typed, typed.command(arguments)));
             }));
   }
 }

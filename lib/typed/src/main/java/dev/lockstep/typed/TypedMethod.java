@@ -13,10 +13,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** One method of a service's interface. The result is null if it is void. */
+/**
+ * One method of a service's interface.
+ *
+ * @param hasNames whether the argument is an object of {@link Parameters}
+ * @param result null if it is void
+ */
 @NullMarked
 record TypedMethod(
-    Method method, boolean isRead, int since, Codec argument, @Nullable Codec result) {
+    Method method, boolean isRead, int since, boolean hasNames, Codec argument, @Nullable Codec result) {
   private record Nothing() {}
 
   /** No text, null, or an empty object. */
@@ -40,10 +45,6 @@ record TypedMethod(
   }
 
   private static TypedMethod of(Method method, String where) {
-    if (method.getParameterCount() > 1) {
-      throw new IllegalArgumentException(
-          where + " has several parameters; put them into one record");
-    }
     if (Stream.of(TypedService.class.getMethods())
         .anyMatch(
             own ->
@@ -57,12 +58,23 @@ record TypedMethod(
         method,
         method.isAnnotationPresent(Read.class),
         Codecs.since(method),
-        method.getParameterCount() == 0
-            ? NO_ARGUMENT
-            : Codecs.of(method.getGenericParameterTypes()[0], "the parameter of " + where),
+        Parameters.areNamed(method),
+        argumentOf(method, where),
         method.getReturnType() == void.class
             ? null
             : Codecs.of(method.getGenericReturnType(), "the result of " + where));
+  }
+
+  private static Codec argumentOf(Method method, String where) {
+    if (method.getParameterCount() == 0) {
+      return NO_ARGUMENT;
+    } else if (Parameters.areNamed(method)) {
+      return Parameters.codec(method, where);
+    } else if (method.getParameters()[0].isAnnotationPresent(Since.class)) {
+      throw new IllegalArgumentException(
+          "the only parameter of " + where + " has @Since, so it needs @Param too");
+    }
+    return Codecs.of(method.getGenericParameterTypes()[0], "the parameter of " + where);
   }
 
   boolean takesArgument() {
@@ -74,6 +86,14 @@ record TypedMethod(
         since, Math.max(argument.newestVersion(), result == null ? 1 : result.newestVersion()));
   }
 
+  /** The command of a Java client's call. */
+  byte[] command(Object[] arguments) {
+    return takesArgument()
+        ? CanonicalJson.write(
+            method.getName() + " ", argument, hasNames ? arguments : arguments[0], Codec.CLIENT)
+        : method.getName().getBytes(UTF_8);
+  }
+
   /** Executes a command whose argument starts at the offset, and returns the reply. */
   byte[] call(Object service, byte[] command, int from, int version) {
     Object given;
@@ -82,10 +102,9 @@ record TypedMethod(
     } catch (Mismatch e) {
       throw new RefusedException(RefusedException.INVALID_ARGUMENT, e.sentence("the argument"));
     }
-    Object value =
-        takesArgument()
-            ? Reflection.invoke(method, service, given)
-            : Reflection.invoke(method, service);
+    Object[] arguments =
+        hasNames ? (Object[]) given : takesArgument() ? new Object[] {given} : new Object[0];
+    Object value = Reflection.invoke(method, service, arguments);
     return result == null
         ? TypedCalls.OK.getBytes(UTF_8)
         : CanonicalJson.write(TypedCalls.OK, result, value, version);

@@ -14,10 +14,10 @@ import java.time.OffsetDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -68,7 +68,7 @@ class CanonicalJsonTest {
 
   record Floating(List<Double> price) {}
 
-  record Hashed(Set<String> tags) {}
+  record Hashed(HashSet<String> tags) {}
 
   record Tree(List<Tree> children) {}
 
@@ -150,7 +150,7 @@ class CanonicalJsonTest {
     assertThatThrownBy(() -> Codecs.of(Floating.class, ""))
         .hasMessageStartingWith("Floating.price has the type java.lang.Double");
     assertThatThrownBy(() -> Codecs.of(Hashed.class, ""))
-        .hasMessageStartingWith("Hashed.tags has the type java.util.Set");
+        .hasMessageStartingWith("Hashed.tags has the type java.util.HashSet");
     assertThatThrownBy(() -> Codecs.of(Tree.class, ""))
         .hasMessageStartingWith("Tree.children is in a type that contains itself");
     assertThatThrownBy(() -> Codecs.of(Late.class, ""))
