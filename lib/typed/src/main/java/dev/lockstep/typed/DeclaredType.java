@@ -50,7 +50,8 @@ record DeclaredType(Type source, Class<?> raw, List<DeclaredType> arguments) {
         variables = bind(generic.getActualTypeArguments());
       }
     }
-    return new DeclaredType(permitted, permitted, resolve(permitted.getTypeParameters(), variables));
+    return new DeclaredType(
+        permitted, permitted, resolve(permitted.getTypeParameters(), variables));
   }
 
   private Map<Type, DeclaredType> bind(Type[] variables) {

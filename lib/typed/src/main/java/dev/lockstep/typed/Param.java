@@ -10,7 +10,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Names a parameter of a service's interface. Several parameters are sent as one JSON object with
  * their names, which come from this annotation or from {@code javac -parameters}. A method's only
- * parameter is sent in such an object too if it has this annotation, so later versions can add more.
+ * parameter is sent in such an object too if it has this annotation, so later versions can add
+ * more.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -172,7 +172,9 @@ final class RecordCodec implements Codec {
   public int compare(Object first, Object second, int version) {
     for (Field field : sorted) {
       int order =
-          field.since > version ? 0 : field.codec.compare(field.in(first), field.in(second), version);
+          field.since > version
+              ? 0
+              : field.codec.compare(field.in(first), field.in(second), version);
       if (order != 0) {
         return order;
       }

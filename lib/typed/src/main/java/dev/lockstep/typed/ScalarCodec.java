@@ -150,7 +150,14 @@ record ScalarCodec(
           return text;
         };
     return new ScalarCodec(
-        name, openApi, expected, kind, parser.compose(guard), printer.andThen(guard), order, absent);
+        name,
+        openApi,
+        expected,
+        kind,
+        parser.compose(guard),
+        printer.andThen(guard),
+        order,
+        absent);
   }
 
   @Override

@@ -28,7 +28,8 @@ record SetCodec(Codec element, boolean isSorted) implements ContainerCodec {
     if (isSorted) {
       Comparator<?> order = ((SortedSet<?>) value).comparator();
       if (order != null && !order.equals(Comparator.naturalOrder())) {
-        throw new Mismatch("has a comparator, which would be lost; use the natural order or a List");
+        throw new Mismatch(
+            "has a comparator, which would be lost; use the natural order or a List");
       }
       all = List.copyOf((Set<?>) value);
     }

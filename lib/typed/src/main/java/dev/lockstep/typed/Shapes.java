@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -80,22 +81,57 @@ final class Shapes {
         });
   }
 
+  /** What is gone or changed comes first, because no annotation repairs that. */
   private static void compare(int version, List<String> stored, List<String> own) {
-    for (String line : own) {
-      if (!stored.contains(line)) {
-        throw new IllegalStateException(
-            "version "
-                + version
-                + " of the service did not have '"
-                + line
-                + "'; mark what is new with @Since and a later version");
-      }
-    }
+    String start = "version " + version + " of the service ";
     for (String line : stored) {
       if (!own.contains(line)) {
-        throw new IllegalStateException(
-            "version " + version + " of the service had '" + line + "', which this code lacks");
+        throw new IllegalStateException(start + difference(line, stored, own));
       }
     }
+    for (String line : own) {
+      if (!stored.contains(line)) {
+        throw new IllegalStateException(start + addition("'" + line + "'"));
+      }
+    }
+  }
+
+  private static String addition(String what) {
+    return "did not have " + what + "; mark what is new with @Since and a later version";
+  }
+
+  private static String difference(String old, List<String> stored, List<String> own) {
+    String path = old.substring(0, old.indexOf(": ") + 2);
+    String changed =
+        own.stream()
+            .filter(line -> line.startsWith(path) && !stored.contains(line))
+            .findFirst()
+            .orElse(null);
+    if (changed == null) {
+      return "had '" + old + "', which this code lacks; nothing can be removed or renamed";
+    } else if (!withoutNames(old).equals(withoutNames(changed))) {
+      return "had '" + old + "', but this code has '" + changed + "'; add a new one beside it";
+    }
+    String lost = firstNameOnlyIn(old, changed);
+    return lost.isEmpty()
+        ? addition(firstNameOnlyIn(changed, old) + " in '" + old + "'")
+        : "had "
+            + lost
+            + " in '"
+            + old
+            + "', which this code lacks; keep it, and let the methods refuse it";
+  }
+
+  /** Only the constants of enums and the records of sealed interfaces are in quotes. */
+  private static String withoutNames(String line) {
+    int quote = line.indexOf('"');
+    return quote < 0 ? line : line.substring(0, quote);
+  }
+
+  private static String firstNameOnlyIn(String line, String other) {
+    return Stream.of(line.substring(withoutNames(line).length()).split(", "))
+        .filter(name -> !other.contains(name))
+        .findFirst()
+        .orElse("");
   }
 }

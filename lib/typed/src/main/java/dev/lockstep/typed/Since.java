@@ -9,12 +9,18 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Marks a method of the interface, a parameter, a record component, an enum constant or a subtype
- * of a sealed interface that a later version of the service brings. Until the group switches to that version, the service behaves as if it were
- * not there.
+ * of a sealed interface that a later version of the service brings. Until the group switches to
+ * that version, the service behaves as if it were not there.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target({ElementType.METHOD, ElementType.PARAMETER, ElementType.RECORD_COMPONENT, ElementType.FIELD, ElementType.TYPE})
+@Target({
+  ElementType.METHOD,
+  ElementType.PARAMETER,
+  ElementType.RECORD_COMPONENT,
+  ElementType.FIELD,
+  ElementType.TYPE
+})
 @NullMarked
 public @interface Since {
   /** The version, from 2. */

@@ -12,29 +12,39 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A sorted map in the replicated state. See {@link TypedService#map}.
  *
- * @param <K> a String, Integer, Long, Instant, LocalDate, UUID or ClientIdentity, or a record of
- *     those, which sorts by its components in turn
+ * @param <K> a String, Integer, Long, Boolean, enum, Instant, LocalDate, LocalTime, LocalDateTime,
+ *     Year, YearMonth, Currency, UUID, ClientIdentity or class with {@link AsString}, or a record
+ *     of those, which sorts by its components in turn. Enums sort by name, and UUIDs and identities
+ *     as two signed numbers
  * @param <V> usually a record
  */
 @SuppressWarnings("unchecked") // the codecs were made for K and V
 @NullMarked
 public final class StoredMap<K, V> {
+  /** Under earlier rules of the group, every range with reversed bounds is empty. */
+  private static final int RULES_THAT_CHECK_BOUNDS = 4;
+
   private final Scope scope;
   private final String name;
   private final byte[] prefix;
   private final KeyCodec keys;
   private final Codec values;
+  private final byte[] sizeKey;
+  private final StoredSlice<K, V> all;
 
   StoredMap(Scope scope, String name, Class<K> key, Codec values) {
     this.scope = scope;
     this.name = name;
     this.values = values;
     prefix = StoreLayout.ENTRY.prefix(name);
+    sizeKey = StoreLayout.SIZE.prefix(name);
+    all = new StoredSlice<>(this, prefix);
     keys = KeyCodec.of(key, "the key of the map '" + name + "'");
     scope.declare(
         name,
         (version, lines) -> {
           lines.add(name + " key: " + keys.shape());
+          keys.describeEnums(name, version, lines);
           values.describe(name, version, lines);
         });
   }
@@ -76,7 +86,7 @@ public final class StoredMap<K, V> {
   /** Sets the key's value. */
   public void put(K key, V value) {
     SortedStore store = scope.writing(name);
-    byte[] stored = keys.encode(prefix, key);
+    byte[] stored = keys.encode(prefix, key, scope.version());
     boolean isNew = store.length(stored) < 0;
     store.put(stored, CanonicalJson.write("", values, value, scope.version()));
     if (isNew) {
@@ -94,41 +104,89 @@ public final class StoredMap<K, V> {
   }
 
   private void resize(int change) {
-    scope.store.put(StoreLayout.SIZE.prefix(name), StoreLayout.bytes(size() + change));
+    scope.store.put(sizeKey, StoreLayout.bytes(size() + change));
   }
 
   /** The number of entries, without reading them. */
   public long size() {
-    byte[] stored = scope.store.get(StoreLayout.SIZE.prefix(name));
+    byte[] stored = scope.store.get(sizeKey);
     return stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
   }
 
   /** A copy of the first entries, in the order of their keys. */
   public Map<K, V> first(int limit) {
-    return scan(prefix, StoreLayout.ENTRY.end(name), limit);
+    return all.first(limit);
   }
 
   /** The same for the entries after a key, which need not exist: the next page. */
   public Map<K, V> after(K key, int limit) {
-    byte[] last = keys.encode(prefix, key);
-    return scan(Arrays.copyOf(last, last.length + 1), StoreLayout.ENTRY.end(name), limit);
+    return all.after(key, limit);
   }
 
-  /** The same from one key up to, but without, another. */
+  /** A copy of the last entries, with the highest key first. */
+  public Map<K, V> last(int limit) {
+    return all.last(limit);
+  }
+
+  /** The same for the entries before a key, which need not exist: the next page. */
+  public Map<K, V> before(K key, int limit) {
+    return all.before(key, limit);
+  }
+
+  /**
+   * The entries whose keys start with these components. With the key {@code record Key(String
+   * owner, UUID id)}, {@code withPrefix(owner).first(100)} is the first page of one owner's
+   * entries.
+   *
+   * @throws IllegalArgumentException unless they have the types of the key's first components
+   */
+  public StoredSlice<K, V> withPrefix(Object... leading) {
+    return new StoredSlice<>(this, keys.encodeLeading(prefix, leading));
+  }
+
+  /**
+   * A copy of the first entries from one key up to, but without, another. For all entries with some
+   * first components, use {@link #withPrefix}.
+   *
+   * @throws IllegalArgumentException if {@code from} is above {@code to} only because UUIDs are
+   *     signed, or enums sort by name. Other reversed bounds give no entries
+   */
   public Map<K, V> range(K from, K to, int limit) {
-    return scan(keys.encode(prefix, from), keys.encode(prefix, to), limit);
+    byte[] low = encode(from);
+    byte[] high = encode(to);
+    if (Arrays.compareUnsigned(low, high) > 0 && keys.hasOddOrder(from, to) && checksBounds()) {
+      throw new IllegalArgumentException(
+          "in the map '"
+              + name
+              + "', a range starts above its end, because UUIDs sort as signed numbers and enums by"
+              + " name; use withPrefix instead of such bounds");
+    }
+    return scan(low, high, false, limit);
   }
 
-  private Map<K, V> scan(byte[] from, byte[] to, int limit) {
+  private boolean checksBounds() {
+    try {
+      return scope.context().rulesVersion() >= RULES_THAT_CHECK_BOUNDS;
+    } catch (IllegalStateException inMigration) {
+      return false;
+    }
+  }
+
+  byte[] encode(K key) {
+    return keys.encode(prefix, key);
+  }
+
+  Map<K, V> scan(byte[] from, byte[] to, boolean isBackward, int limit) {
     Map<K, V> found = new LinkedHashMap<>();
-    if (limit > 0) {
-      scope.store.scan(
-          from,
-          to,
-          (key, stored) -> {
-            found.put((K) keys.decode(key, prefix.length), value(stored));
-            return found.size() < limit;
-          });
+    SortedStore.Visitor collector =
+        (key, stored) -> {
+          found.put((K) keys.decode(key, prefix.length), value(stored));
+          return found.size() < limit;
+        };
+    if (limit > 0 && isBackward) {
+      scope.store.scanBackward(from, to, collector);
+    } else if (limit > 0) {
+      scope.store.scan(from, to, collector);
     }
     return Collections.unmodifiableMap(found);
   }

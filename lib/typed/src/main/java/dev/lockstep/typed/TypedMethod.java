@@ -21,7 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 record TypedMethod(
-    Method method, boolean isRead, int since, boolean hasNames, Codec argument, @Nullable Codec result) {
+    Method method,
+    boolean isRead,
+    int since,
+    boolean hasNames,
+    Codec argument,
+    @Nullable Codec result) {
   private record Nothing() {}
 
   /** No text, null, or an empty object. */
