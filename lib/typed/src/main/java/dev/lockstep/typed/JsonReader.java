@@ -145,6 +145,20 @@ final class JsonReader {
     return name;
   }
 
+  /** Passes these bytes, if exactly they come next. */
+  boolean takeExactly(byte[] expected) {
+    if (bytes.length - at < expected.length) {
+      return false;
+    }
+    for (int i = 0; i < expected.length; i++) {
+      if (bytes[at + i] != expected[i]) {
+        return false;
+      }
+    }
+    at += expected.length;
+    return true;
+  }
+
   /** Reads the content of a string, or the text of any other value that holds no values. */
   String scalar() {
     return switch (afterSpace()) {
@@ -165,6 +179,26 @@ final class JsonReader {
 
   private String number() {
     int start = at;
+    passNumber();
+    return new String(bytes, start, at - start, ISO_8859_1);
+  }
+
+  /** Throws {@link ArithmeticException} for a fraction, an exponent or more than 64 bits. */
+  long wholeNumber() {
+    boolean isNegative = afterSpace() == '-';
+    int start = isNegative ? at + 1 : at;
+    passNumber();
+    long negated = 0;
+    for (int i = start; i < at; i++) {
+      if (bytes[i] < '0' || bytes[i] > '9') {
+        throw new ArithmeticException();
+      }
+      negated = Math.subtractExact(Math.multiplyExact(negated, 10), bytes[i] - '0');
+    }
+    return isNegative ? negated : Math.negateExact(negated);
+  }
+
+  private void passNumber() {
     takeHere('-');
     if (!takeHere('0')) {
       digits();
@@ -178,7 +212,6 @@ final class JsonReader {
       }
       digits();
     }
-    return new String(bytes, start, at - start, ISO_8859_1);
   }
 
   private void digits() {

@@ -1,5 +1,6 @@
 package dev.lockstep.typed;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import java.lang.reflect.Constructor;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -44,28 +46,43 @@ final class RecordCodec implements Codec {
     }
   }
 
+  /** A field with its place among the creator's values, and its name as canonical JSON has it. */
+  private static final class Slot {
+    final Field field;
+    final int index;
+    final String label;
+    final byte[] labelBytes;
+
+    Slot(Field field, int index) {
+      this.field = field;
+      this.index = index;
+      label = '"' + field.name + "\":";
+      labelBytes = label.getBytes(UTF_8);
+    }
+  }
+
   private final String title;
-  private final List<Field> declared;
-  private final List<Field> sorted;
-  private final Map<String, Integer> indexes = new HashMap<>();
+  private final Slot[] slots;
+  private final Map<String, Slot> byName = new HashMap<>();
   private final Function<Object[], Object> creator;
 
   /** The creator gets the values in the order of the fields here. */
   RecordCodec(String title, List<Field> declared, Function<Object[], Object> creator) {
     this(
         title,
-        declared,
-        declared.stream().sorted(Comparator.comparing(Field::name)).toList(),
+        IntStream.range(0, declared.size())
+            .mapToObj(i -> new Slot(declared.get(i), i))
+            .sorted(Comparator.comparing(slot -> slot.field.name)),
         creator);
   }
 
-  private RecordCodec(
-      String title, List<Field> declared, List<Field> sorted, Function<Object[], Object> creator) {
+  private RecordCodec(String title, Stream<Slot> inOrder, Function<Object[], Object> creator) {
     this.title = title;
-    this.declared = declared;
-    this.sorted = sorted;
     this.creator = creator;
-    declared.forEach(field -> indexes.put(field.name, indexes.size()));
+    slots = inOrder.toArray(Slot[]::new);
+    for (Slot slot : slots) {
+      byName.put(slot.field.name, slot);
+    }
   }
 
   static RecordCodec of(DeclaredType type, BiFunction<DeclaredType, String, Codec> codecs)
@@ -93,48 +110,54 @@ final class RecordCodec implements Codec {
   RecordCodec startingWith(String newTitle, Field first) {
     return new RecordCodec(
         newTitle,
-        Stream.concat(declared.stream(), Stream.of(first)).toList(),
-        Stream.concat(Stream.of(first), sorted.stream()).toList(),
-        values -> creator.apply(Arrays.copyOf(values, declared.size())));
+        Stream.concat(Stream.of(new Slot(first, slots.length)), Stream.of(slots)),
+        values -> creator.apply(Arrays.copyOf(values, slots.length)));
   }
 
   @Override
   public void write(Object value, StringBuilder out, int version) {
     int start = out.append('{').length();
-    for (Field field : sorted) {
+    for (Slot slot : slots) {
       try {
-        if (field.since <= version) {
-          write(field, field.in(value), out, start, version);
+        if (slot.field.since <= version) {
+          write(slot, slot.field.in(value), out, start, version);
         }
       } catch (Mismatch e) {
-        throw e.in(field.name);
+        throw e.in(slot.field.name);
       }
     }
     out.append('}');
   }
 
-  private static void write(Field field, Object value, StringBuilder out, int start, int version) {
-    boolean mayOmit = value instanceof Optional || (version == CLIENT && field.since > 1);
-    if (!mayOmit || !value.equals(field.codec.absent())) {
-      out.append(out.length() == start ? "\"" : ",\"").append(field.name).append("\":");
-      field.codec.write(value, out, version);
+  private static void write(Slot slot, Object value, StringBuilder out, int start, int version) {
+    Codec codec = slot.field.codec;
+    boolean mayOmit = value instanceof Optional || (version == CLIENT && slot.field.since > 1);
+    if (!mayOmit || !value.equals(codec.absent())) {
+      codec.write(
+          value, (out.length() == start ? out : out.append(',')).append(slot.label), version);
     }
   }
 
   @Override
   public Object read(JsonReader in, int version) {
-    Object[] values = new Object[declared.size()];
-    int given = 0;
+    Object[] values = new Object[slots.length];
+    int next = 0;
     for (boolean more = in.firstField(); more; more = in.nextField()) {
-      String name = in.name();
-      try {
-        given += readField(indexes.get(name), in, version, values) ? 1 : 0;
-      } catch (Mismatch e) {
-        throw e.in(name);
+      // Stored values and Java clients have the fields in order, which spares looking them up.
+      if (next < slots.length && in.takeExactly(slots[next].labelBytes)) {
+        readField(slots[next].field.name, slots[next], in, version, values);
+      } else {
+        String name = in.name();
+        readField(name, byName.get(name), in, version, values);
       }
+      next++;
     }
-    if (given < values.length) {
-      fillAbsent(values);
+    for (Slot slot : slots) {
+      if (values[slot.index] == null && slot.field.isRequired()) {
+        throw new Mismatch("is missing").in(slot.field.name);
+      } else if (values[slot.index] == null) {
+        values[slot.index] = requireNonNull(slot.field.codec.absent());
+      }
     }
     try {
       return creator.apply(values);
@@ -143,47 +166,37 @@ final class RecordCodec implements Codec {
     }
   }
 
-  /** Returns whether the field is one of this type's. */
-  private boolean readField(@Nullable Integer index, JsonReader in, int version, Object[] values) {
-    if (index == null && version == CLIENT) {
-      in.skip();
-      return false;
-    } else if (index == null || declared.get(index).since > version) {
-      throw new Mismatch("is unknown in version " + version + " of the service");
-    } else if (values[index] != null) {
-      throw new Mismatch("is given twice");
-    }
-    values[index] = declared.get(index).codec.read(in, version);
-    return true;
-  }
-
-  private void fillAbsent(Object[] values) {
-    for (Field field : sorted) {
-      int index = requireNonNull(indexes.get(field.name));
-      if (values[index] == null && field.isRequired()) {
-        throw new Mismatch("is missing").in(field.name);
-      } else if (values[index] == null) {
-        values[index] = requireNonNull(field.codec.absent());
+  private static void readField(
+      String name, @Nullable Slot slot, JsonReader in, int version, Object[] values) {
+    try {
+      if (slot == null && version == CLIENT) {
+        in.skip();
+      } else if (slot == null || slot.field.since > version) {
+        throw new Mismatch("is unknown in version " + version + " of the service");
+      } else if (values[slot.index] != null) {
+        throw new Mismatch("is given twice");
+      } else {
+        values[slot.index] = slot.field.codec.read(in, version);
       }
+    } catch (Mismatch e) {
+      throw e.in(name);
     }
   }
 
   @Override
   public int compare(Object first, Object second, int version) {
-    for (Field field : sorted) {
-      int order =
-          field.since > version
-              ? 0
-              : field.codec.compare(field.in(first), field.in(second), version);
-      if (order != 0) {
-        return order;
+    int order = 0;
+    for (int i = 0; order == 0 && i < slots.length; i++) {
+      Field field = slots[i].field;
+      if (field.since <= version) {
+        order = field.codec.compare(field.in(first), field.in(second), version);
       }
     }
-    return 0;
+    return order;
   }
 
   private Stream<Field> fields(int version) {
-    return sorted.stream().filter(field -> field.since <= version);
+    return Stream.of(slots).map(slot -> slot.field).filter(field -> field.since <= version);
   }
 
   @Override
@@ -210,7 +223,7 @@ final class RecordCodec implements Codec {
 
   @Override
   public int newestVersion() {
-    return sorted.stream()
+    return fields(CLIENT)
         .mapToInt(field -> Math.max(field.since, field.codec.newestVersion()))
         .max()
         .orElse(1);

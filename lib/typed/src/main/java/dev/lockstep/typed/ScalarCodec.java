@@ -56,17 +56,15 @@ record ScalarCodec(
           Object::toString,
           NATURAL,
           false);
-  private static final WordCodec INT = whole("int", 32, Integer::valueOf, 0);
-  private static final WordCodec LONG = whole("long", 64, Long::valueOf, 0L);
 
   static final Map<Class<?>, WordCodec> ALL =
       Map.ofEntries(
           Map.entry(boolean.class, BOOLEAN),
           Map.entry(Boolean.class, BOOLEAN),
-          Map.entry(int.class, INT),
-          Map.entry(Integer.class, INT),
-          Map.entry(long.class, LONG),
-          Map.entry(Long.class, LONG),
+          Map.entry(int.class, WholeCodec.INT),
+          Map.entry(Integer.class, WholeCodec.INT),
+          Map.entry(long.class, WholeCodec.LONG),
+          Map.entry(Long.class, WholeCodec.LONG),
           Map.entry(String.class, STRING),
           Map.entry(
               byte[].class,
@@ -105,19 +103,6 @@ record ScalarCodec(
 
   static String type(String type, String format) {
     return "\"type\":\"" + type + (format.isEmpty() ? "" : "\",\"format\":\"" + format) + "\"";
-  }
-
-  private static WordCodec whole(
-      String name, int bits, Function<String, Object> parser, Object zero) {
-    return new ScalarCodec(
-        name,
-        type("integer", "int" + bits),
-        "a whole number of " + bits + " bits",
-        JsonReader.Kind.NUMBER,
-        parser,
-        value -> Long.toString(((Number) value).longValue()),
-        NATURAL,
-        zero);
   }
 
   /** A type that is a JSON string, and has no empty value. */

@@ -93,6 +93,7 @@ class ModelTypesTest {
       Map<Level, Long> byLevel,
       Map<UUID, Long> byId,
       Map<Long, Long> byNumber,
+      Map<Boolean, Long> byFlag,
       Map<Sku, Long> bySku,
       Currency currency,
       LocalTime time,
@@ -199,6 +200,13 @@ class ModelTypesTest {
       sku| 'seven'| it is not acceptable
       sku| 7| it must be a string in quotes
       numbers| [10,9,-1]| [-1,9,10]
+      numbers| [2147483647,-2147483648]| [-2147483648,2147483647]
+      numbers| [-2147483649]| the field '0' must be a whole number of 32 bits
+      byText| {'a':9223372036854775807,'b':-9223372036854775808}| {'a':9223372036854775807,'b':-9223372036854775808}
+      byText| {'a':9223372036854775808}| the field 'a' must be a whole number of 64 bits
+      byText| {'a':-9223372036854775809}| the field 'a' must be a whole number of 64 bits
+      byText| {'a':18446744073709551617}| the field 'a' must be a whole number of 64 bits
+      byFlag| {'true':1,'yes':2}| the field 'yes' has a name that must be true or false
       numbers| [1,2,1]| the field '2' is given twice
       levels| ['LOW','HIGH']| ['HIGH','LOW']
       ranks| ['HIGH','LOW']| ['LOW','HIGH']
