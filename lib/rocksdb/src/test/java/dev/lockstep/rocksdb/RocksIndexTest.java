@@ -3,6 +3,7 @@ package dev.lockstep.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.api.SortedStore;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.storage.rolling.Change;
 import dev.lockstep.storage.rolling.DiskIndexes;
@@ -39,6 +40,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The store on RocksDB, against a {@link TreeMap} and against the store on the heap. */
 class RocksIndexTest {
   private static final int PIECE = 512;
+
+  /** Made here, because linking a lambda at the end of the stack fails by itself. */
+  private static final SortedStore.Visitor FIRST_ONLY = (key, value) -> false;
 
   @TempDir private Path folder;
 
@@ -225,7 +229,7 @@ class RocksIndexTest {
       overflowIn(on);
     } catch (StackOverflowError deeper) {
       on.put(new byte[] {9}, new byte[1]);
-      on.scan(null, null, (key, value) -> false);
+      on.scan(null, null, FIRST_ONLY);
       on.put(new byte[] {9}, new byte[4 * PIECE]);
     }
   }
@@ -250,7 +254,7 @@ class RocksIndexTest {
               }
             },
             true);
-    new Thread(null, commands, "small-stack", 160 << 10).start();
+    new Thread(null, commands, "small-stack", 256 << 10).start();
     commands.get();
     assertRange(null, null);
     assertThat(checkpoint(store, 1)).isEqualTo(checkpoint(onHeap, 1));

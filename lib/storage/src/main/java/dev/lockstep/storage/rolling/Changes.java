@@ -66,6 +66,12 @@ final class Changes {
     return pace + (long) ENTRY_WEIGHT * byKey.size() >= fullWeight(pieceBytes);
   }
 
+  /** Whether an {@link #add} with these arguments could make it full. */
+  boolean mayFill(Change change, int replacedBytes, int pieceBytes) {
+    return pace + Math.max(change.bytes(), replacedBytes) + ENTRY_WEIGHT * (byKey.size() + 1L)
+        >= fullWeight(pieceBytes);
+  }
+
   void writeTo(DataOutputStream out) throws IOException {
     out.writeLong(pace);
     for (Change change : byKey.values()) {

@@ -52,6 +52,7 @@ final class RebuildingIndex implements Index {
     try {
       return shared(use);
     } catch (DamagedIndexException damage) {
+      StackRoom.requireMore();
       rebuild(before, damage);
       return shared(use);
     }

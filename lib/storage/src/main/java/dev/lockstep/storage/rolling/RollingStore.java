@@ -211,7 +211,13 @@ public final class RollingStore implements SortedStore {
     }
     byte[] key = change.key();
     int oldLength = length(key);
-    StackRoom.require();
+    int oldBytes = oldLength < 0 ? 0 : Change.bytes(key, oldLength);
+    boolean isFirst = forgotten + undo.size() == 0;
+    if (isFirst || open.mayFill(change, oldBytes, pieceBytes)) {
+      StackRoom.requireMore();
+    } else {
+      StackRoom.require();
+    }
     requireWhole();
     isWriting = true;
     prefetched.remove(key);
@@ -221,8 +227,7 @@ public final class RollingStore implements SortedStore {
     byte[] value = change.value();
     checksum = Checksums.add(checksum, key);
     checksum = value == null ? Checksums.add(checksum, -1) : Checksums.add(checksum, value);
-    undo.add(
-        new Written(change, open.add(change, oldLength < 0 ? 0 : Change.bytes(key, oldLength))));
+    undo.add(new Written(change, open.add(change, oldBytes)));
     if (open.isFull(pieceBytes)) {
       undo.add(new Sealed(open));
       writer.unwritten.addFirst(open);

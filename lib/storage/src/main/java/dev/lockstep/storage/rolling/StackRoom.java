@@ -18,18 +18,27 @@ final class StackRoom {
 
   /** Throws {@link StackOverflowError} if little stack is left. */
   static void require() {
-    if (descend(FRAMES) != FRAMES) {
+    claim(FRAMES);
+  }
+
+  /** The same for a rare step that may load and link classes, which takes about 40 KiB. */
+  static void requireMore() {
+    claim(8 * FRAMES);
+  }
+
+  private static void claim(int frames) {
+    if (descend(frames) != frames) {
       throw new AssertionError("the result is used so that no compiler drops the calls");
     }
   }
 
   /**
-   * All frames of a method have the size that its most demanding path needs. Only the first frame
-   * takes that path, so the others claim their room without the cost of filling it. The method must
-   * stay above 325 bytes of bytecode, or HotSpot inlines it and two calls share one frame.
+   * All frames of a method have the size that its most demanding path needs. Only one frame takes
+   * that path, so the others claim their room without the cost of filling it. The method must stay
+   * above 325 bytes of bytecode, or HotSpot inlines it and two calls share one frame.
    */
   private static long descend(int left) {
-    if (left < FRAMES) {
+    if (left != FRAMES) {
       return left == 0 ? 0 : descend(left - 1) + 1;
     }
     long v0 = KEPT[0];
