@@ -1,15 +1,8 @@
 package dev.lockstep.typed;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /** A type that holds values of another one. What it reads is unmodifiable. */
@@ -32,8 +25,17 @@ interface ContainerCodec extends Codec {
     }
 
     @Override
-    public Object read(JsonParser in, int version) throws IOException {
-      return CanonicalJson.isNull(in) ? Optional.empty() : Optional.of(element.read(in, version));
+    public Object read(JsonReader in, int version) {
+      return in.takeNull() ? Optional.empty() : Optional.of(element.read(in, version));
+    }
+
+    @Override
+    public int compare(Object first, Object second, int version) {
+      Optional<?> one = (Optional<?>) first;
+      Optional<?> other = (Optional<?>) second;
+      return one.isPresent() && other.isPresent()
+          ? element.compare(one.get(), other.get(), version)
+          : Boolean.compare(one.isPresent(), other.isPresent());
     }
 
     @Override
@@ -65,19 +67,21 @@ interface ContainerCodec extends Codec {
     }
 
     @Override
-    public Object read(JsonParser in, int version) throws IOException {
-      if (!in.hasToken(JsonToken.START_ARRAY)) {
-        throw new Mismatch("must be a JSON array");
-      }
+    public Object read(JsonReader in, int version) {
       List<Object> all = new ArrayList<>();
-      try {
-        while (in.nextToken() != JsonToken.END_ARRAY) {
+      for (boolean more = in.firstElement(); more; more = in.nextElement()) {
+        try {
           all.add(element.read(in, version));
+        } catch (Mismatch e) {
+          throw e.in(Integer.toString(all.size()));
         }
-      } catch (Mismatch e) {
-        throw e.in(Integer.toString(all.size()));
       }
       return List.copyOf(all);
+    }
+
+    @Override
+    public int compare(Object first, Object second, int version) {
+      return element.compareEach((List<?>) first, (List<?>) second, version);
     }
 
     @Override
@@ -93,56 +97,6 @@ interface ContainerCodec extends Codec {
     @Override
     public Object absent() {
       return List.of();
-    }
-  }
-
-  /** An object with any keys, sorted both when it is written and when it is read. */
-  record OfMap(Codec element) implements ContainerCodec {
-    @Override
-    public void write(Object value, StringBuilder out, int version) {
-      int start = out.append('{').length();
-      new TreeMap<Object, Object>((Map<?, ?>) value)
-          .forEach(
-              (key, each) -> {
-                CanonicalJson.quote((String) key, out.length() == start ? out : out.append(','));
-                element.write(Mismatch.present(each), out.append(':'), version);
-              });
-      out.append('}');
-    }
-
-    @Override
-    public Object read(JsonParser in, int version) throws IOException {
-      if (!in.hasToken(JsonToken.START_OBJECT)) {
-        throw new Mismatch("must be a JSON object");
-      }
-      SortedMap<String, Object> all = new TreeMap<>();
-      while (in.nextToken() == JsonToken.FIELD_NAME) {
-        String key = in.currentName();
-        in.nextToken();
-        try {
-          if (all.put(CanonicalJson.wellFormed(key), element.read(in, version)) != null) {
-            throw new Mismatch("is given twice");
-          }
-        } catch (Mismatch e) {
-          throw e.in(key);
-        }
-      }
-      return Collections.unmodifiableSortedMap(all);
-    }
-
-    @Override
-    public void describe(String path, int version, List<String> lines) {
-      element.describe(path + "{}", version, lines);
-    }
-
-    @Override
-    public String schema(int version) {
-      return "\"type\":\"object\",\"additionalProperties\":{" + element.schema(version) + "}";
-    }
-
-    @Override
-    public Object absent() {
-      return Map.of();
     }
   }
 }
