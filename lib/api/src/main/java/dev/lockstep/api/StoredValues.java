@@ -14,7 +14,8 @@ public interface StoredValues {
    * Decodes an entry as a command of this version would, and encodes the outcome again. It must not
    * change anything.
    *
-   * @return null for an entry that the service's own code never decodes
+   * @return the key followed by the value, as that version would store them; null for an entry that
+   *     the service's own code never decodes
    * @throws RuntimeException if the entry cannot be read
    */
   byte @Nullable [] reread(byte[] key, byte[] value, int serviceVersion);

@@ -56,6 +56,10 @@ enum StoreLayout {
     return ByteBuffer.allocate(2 * Long.BYTES).putLong(first).putLong(second).array();
   }
 
+  static byte[] join(byte[] key, byte[] value) {
+    return ByteBuffer.allocate(key.length + value.length).put(key).put(value).array();
+  }
+
   /** The first key of the name's range, or null. */
   byte @Nullable [] first(SortedStore store, String name) {
     List<byte[]> found = new ArrayList<>(1);

@@ -338,8 +338,11 @@ public abstract class TypedService extends StoredService
     Timers<?> timer = timers.named(name);
     if (map != null) {
       return map.reread(key, value, serviceVersion);
+    } else if (timer != null) {
+      return StoreLayout.join(timer.reread(key), value);
     }
-    return timer != null ? timer.reread(key) : logs.reread(name, value, serviceVersion);
+    byte[] event = logs.reread(name, value, serviceVersion);
+    return event == null ? null : StoreLayout.join(key, event);
   }
 
   @Override

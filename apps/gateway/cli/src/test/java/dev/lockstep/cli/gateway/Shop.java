@@ -2,6 +2,7 @@ package dev.lockstep.cli.gateway;
 
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.typed.EventLog;
+import dev.lockstep.typed.Param;
 import dev.lockstep.typed.Read;
 import dev.lockstep.typed.Since;
 import dev.lockstep.typed.StoredMap;
@@ -13,6 +14,7 @@ import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /** A typed service with an event log, and with the types that generated clients find hard. */
@@ -29,7 +31,21 @@ public interface Shop {
 
   record Discount(String name, @Since(2) BigDecimal rate) {}
 
+  sealed interface Payment {
+    record Cash(BigDecimal amount) implements Payment {}
+
+    record Card(String number, BigDecimal amount) implements Payment {}
+  }
+
+  record Page<T>(List<T> entries, Set<Size> sizes) {}
+
   UUID add(Item item);
+
+  @Read
+  Payment echo(Payment payment);
+
+  @Read
+  Page<Payment> repeat(@Param("payment") Payment payment, @Param("sizes") Set<Size> sizes);
 
   /** Lets nobody read the events from now on. */
   void hide();
@@ -77,6 +93,16 @@ public interface Shop {
       items.put(id, item);
       added.append(item);
       return id;
+    }
+
+    @Override
+    public Payment echo(Payment payment) {
+      return payment;
+    }
+
+    @Override
+    public Page<Payment> repeat(Payment payment, Set<Size> sizes) {
+      return new Page<>(List.of(payment, payment), sizes);
     }
 
     @Override

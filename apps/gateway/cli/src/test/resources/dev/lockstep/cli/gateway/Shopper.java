@@ -35,16 +35,26 @@ public class Shopper {
     UUID id = shop.serviceAdd(tea, "first");
     same(shop.serviceFind(new FindArgument().value(id)), tea);
     same(shop.serviceFind(new FindArgument().value(new UUID(0, 0))), null);
-    same(shop.serviceOfSize(new OfSizeArgument().value(OfSizeArgument.ValueEnum.SMALL)), List.of(tea));
+    same(
+        shop.serviceOfSize(new OfSizeArgument().value(OfSizeArgument.ValueEnum.SMALL)),
+        List.of(tea));
     same(shop.servicePrices().get("tea"), new BigDecimal("2.50"));
     same(shop.serviceGreet(new GreetArgument()), "hello you");
     same(shop.serviceShout(new ShoutArgument().value("say \"\u00e9\"")), "say \"\u00e9\"!");
     same(
-        shop.serviceSum(new SumArgument().value(List.of(new BigDecimal("1E+3"), new BigDecimal("5E-7")))),
+        shop.serviceSum(
+            new SumArgument().value(List.of(new BigDecimal("1E+3"), new BigDecimal("5E-7")))),
         new BigDecimal("1000.0000005"));
     same(shop.serviceLogo(), "Af8=");
     same(shop.serviceTwice(new TwiceArgument().value(21L)), 42L);
     same(shop.eventsAdded(0L, null).getEvents(), List.of(new AddedEntry().position(1L).value(tea)));
+    Payment cash =
+        new Payment(
+            new PaymentCash().type(PaymentCash.TypeEnum.CASH).amount(new BigDecimal("2.5")));
+    same(shop.serviceEcho(cash), cash);
+    RepeatArguments twice =
+        new RepeatArguments().payment(cash).addSizesItem(RepeatArguments.SizesEnum.LARGE);
+    same(shop.serviceRepeat(twice).getEntries(), List.of(cash, cash));
     shop.serviceHide(null);
     System.out.println("passed");
   }

@@ -23,5 +23,8 @@ assert shop.service_sum(api.SumArgument(value=[1000, 5e-7])) == 1000.0000005
 assert shop.service_logo() == "Af8="
 assert shop.service_twice(api.TwiceArgument(value=21)) == 42
 assert shop.events_added(after=0).events == [api.AddedEntry(position=1, value=tea)]
+cash = api.Payment(api.PaymentCash(type="Cash", amount=5e-7))
+assert shop.service_echo(cash) == cash
+assert shop.service_repeat(api.RepeatArguments(payment=cash, sizes=["LARGE"])).entries == [cash, cash]
 shop.service_hide()
 print("passed")

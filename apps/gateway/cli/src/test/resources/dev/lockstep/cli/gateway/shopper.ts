@@ -1,5 +1,5 @@
 // Calls the shop through the generated TypeScript client.
-import {Configuration, DefaultApi, Item} from './client';
+import {Configuration, DefaultApi, Item, Payment} from './client';
 
 declare const process: {env: Record<string, string>};
 
@@ -24,6 +24,9 @@ async function main() {
   same(await shop.serviceLogo(), 'Af8=');
   same(await shop.serviceTwice({twiceArgument: {value: 21}}), 42);
   same((await shop.eventsAdded({after: 0})).events, [{position: 1, value: tea}]);
+  const cash: Payment = {type: 'Cash', amount: 0.0000005};
+  same(await shop.serviceEcho({payment: cash}), cash);
+  same((await shop.serviceRepeat({repeatArguments: {payment: cash, sizes: ['LARGE']}})).entries, [cash, cash]);
   await shop.serviceHide();
   console.log('passed');
 }
