@@ -49,6 +49,9 @@ public final class SelectInputs {
         }
       }
     }
+    for (Path example : examples(root)) {
+      sources(example).forEach(file -> newSources.add(slashed(root.relativize(file))));
+    }
     failIfAny(missing, "These files no longer exist. Remove them from checks/exempt-files.txt:");
     failIfAny(
         addedSinceExemptCommit(root, exempt),
@@ -74,6 +77,13 @@ public final class SelectInputs {
       modules.addAll(modules(folder.resolve(name).normalize(), withProfiles));
     }
     return modules;
+  }
+
+  /** They are no modules, so their dependencies are not on the class path either. */
+  private static List<Path> examples(Path root) throws IOException {
+    try (Stream<Path> entries = Files.list(root.resolve("examples"))) {
+      return entries.sorted().toList();
+    }
   }
 
   private static List<Path> sources(Path module) throws IOException {

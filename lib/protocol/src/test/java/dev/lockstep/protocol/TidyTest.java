@@ -217,6 +217,28 @@ class TidyTest {
         .allSatisfy(folder -> assertThat(SOURCES).containsKey(folder.resolve("package-info.java")));
   }
 
+  /** They have no parent here, so "mvn versions:set" does not reach them. */
+  @Test
+  void theExamplesUseThisVersion() throws IOException {
+    String version =
+        matches(
+                Pattern.compile("<version>(.*)</version>"),
+                Files.readString(ROOT.resolve("pom.xml")))
+            .findFirst()
+            .orElseThrow()
+            .group(1);
+    try (Stream<Path> entries = Files.list(ROOT.resolve("examples"))) {
+      assertThat(entries.map(entry -> entry.resolve("pom.xml")).filter(Files::exists))
+          .isNotEmpty()
+          .allSatisfy(
+              pom ->
+                  assertThat(Files.readAllLines(pom))
+                      .filteredOn(line -> line.contains("<lockstep.version>"))
+                      .map(String::strip)
+                      .containsExactly("<lockstep.version>" + version + "</lockstep.version>"));
+    }
+  }
+
   @Test
   void noRulerWasWrapped() {
     Pattern alone = Pattern.compile("(?m)^\\s*// -{5,}$");
