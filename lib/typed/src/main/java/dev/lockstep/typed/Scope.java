@@ -151,6 +151,11 @@ final class Scope {
     return version;
   }
 
+  /** A migration has no context, and keeps the first rules. */
+  int rulesVersion() {
+    return context == null ? 1 : context.rulesVersion();
+  }
+
   MessageContext context() {
     if (context == null) {
       throw new IllegalStateException(

@@ -165,11 +165,7 @@ public final class StoredMap<K, V> {
   }
 
   private boolean checksBounds() {
-    try {
-      return scope.context().rulesVersion() >= RULES_THAT_CHECK_BOUNDS;
-    } catch (IllegalStateException inMigration) {
-      return false;
-    }
+    return scope.rulesVersion() >= RULES_THAT_CHECK_BOUNDS;
   }
 
   byte[] encode(K key) {

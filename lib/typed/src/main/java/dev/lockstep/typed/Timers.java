@@ -28,7 +28,12 @@ public final class Timers<K> {
     this.action = action;
     prefix = StoreLayout.ENTRY.prefix(name);
     keys = KeyCodec.of(key, "the key of the timers '" + name + "'");
-    scope.declare(name, (version, lines) -> lines.add(name + " timer: " + keys.shape()));
+    scope.declare(
+        name,
+        (version, lines) -> {
+          lines.add(name + " timer: " + keys.shape());
+          keys.describeEnums(name, version, lines);
+        });
   }
 
   /** Sets or moves the key's timer. One whose time has passed fires in the next batch. */
@@ -37,7 +42,7 @@ public final class Timers<K> {
     long micros =
         TimeUnit.MICROSECONDS.convert(
             Duration.ofSeconds(time.getEpochSecond(), time.getNano() + 999L));
-    byte[] timer = keys.encode(prefix, key);
+    byte[] timer = keys.encode(prefix, key, scope.version());
     scope.meetsOverdue(timer);
     scope.timers.set(timer, Math.min(Math.max(micros, scope.nextMicros()), TimedService.NEVER - 1));
   }

@@ -117,6 +117,7 @@ public abstract class TypedService extends StoredService
     StoredMap<K, V> declared =
         new StoredMap<>(scope, name, key, codec(value, "the value of the map '" + name + "'"));
     maps.put(name, declared);
+    codec(key, name); // a later constant of an enum raises the version
     return declared;
   }
 
@@ -130,6 +131,7 @@ public abstract class TypedService extends StoredService
   protected final <K> Timers<K> timers(String name, Class<K> key, Consumer<K> action) {
     Timers<K> declared = new Timers<>(scope, name, key, action);
     timers.add(name, declared);
+    codec(key, name); // a later constant of an enum raises the version
     return declared;
   }
 
