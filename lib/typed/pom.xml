@@ -29,6 +29,11 @@
       <artifactId>lockstep-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Libraries that services call, for the tests of the gate. -->
     <dependency>
       <groupId>com.google.guava</groupId>

@@ -81,6 +81,12 @@ class RollingUpgradeTest {
         .containsPattern(
             "replicas \\[0, 3]|replica 0 (runs an older|has version 1).*replica 3 \\1");
 
+    assertThat(
+            Commands.run(
+                    group.arguments("view", "upgrade-rules", "--to", "4").toArray(String[]::new))
+                .err())
+        .contains("replicas [0, 3] run an older release");
+
     group.moveLeaderTo(0);
     group.kill(0);
     step("released leader killed", List.of(3), List.of(1, 2));
@@ -106,6 +112,8 @@ class RollingUpgradeTest {
     assertThat(group.run("view", "upgrade-service")).contains("runs version 2");
     step("service switched", List.of(), List.of(1, 2, 3, 4));
     assertThat(group.run("status")).contains("rules version 3").doesNotContain("differ");
+    assertThat(group.run("view", "upgrade-rules", "--to", "4")).contains("rules version 4");
+    step("rules switched", List.of(), List.of(1, 2, 3, 4));
 
     load.stop();
     assertThat(ask(ReleasedClient.VERDICT)).isEqualTo(ReleasedClient.OK);

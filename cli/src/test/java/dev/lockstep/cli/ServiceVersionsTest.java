@@ -65,7 +65,7 @@ class ServiceVersionsTest extends GroupTest {
 
   @Test
   void aMigrationThatThrowsIsFoundFirstAndLosesNothing() throws Exception {
-    start("--replicas 1");
+    start("--replicas 1 --rules 3");
     Shop.build(
         group,
         "bad",
@@ -76,11 +76,40 @@ class ServiceVersionsTest extends GroupTest {
     assertThat(group.refused("roll @g --classpath @bad"))
         .contains("onUpgrade(3) fails", "Shop.java");
     group.ok("roll @g --classpath @bad --no-replay");
-    group.run("view @g upgrade-service --timeout 2");
+    assertThat(group.refused("view @g upgrade-service"))
+        .contains("nothing was changed", "onUpgrade(3) fails");
+    group.run("view @g upgrade-service --no-replay --timeout 2");
     Await.until("it stops", () -> LocalReplica.in(group.path("g/replica-0")).process().isEmpty());
     Shop.build(group, "v3", BY_VERSION, 1, 3, MIGRATE);
     group.ok("up @g --classpath @v3");
     assertThat(Shop.highest(group)).isEqualTo(10523);
+  }
+
+  @Test
+  void aMigrationThatFailsAllTheSameLeavesTheOldVersionServing() throws Exception {
+    start("--replicas 1");
+    Shop.build(group, "bad", BY_VERSION, 1, 2, MIGRATE + " throw new IllegalStateException();");
+    group.ok("roll @g --classpath @bad --no-replay");
+    assertThat(group.refused("view @g upgrade-service --no-replay"))
+        .contains("goes on under version 1");
+    Shop.bid(group, 106);
+    assertThat(Shop.highest(group)).isEqualTo(106);
+    assertThat(group.run("status @g").out()).contains("runs version 1.", "onUpgrade(2) fails");
+    awaitCheckpoints(0);
+    Shop.build(group, "v3", BY_VERSION, 1, 3, MIGRATE);
+    group.ok("roll @g --classpath @v3");
+    assertThat(Shop.highest(group)).isEqualTo(106);
+    assertThat(group.ok("view @g upgrade-service")).contains("runs version 3");
+    assertThat(Shop.highest(group)).isEqualTo(10623);
+  }
+
+  @Test
+  void aNewGroupStartsAtTheVersionOfItsCode() throws Exception {
+    Shop.build(group, "v2", BY_VERSION, 1, 2, "");
+    group.init("--replicas 1");
+    assertThat(group.ok("up @g --service shop.Shop --classpath @v2")).contains("runs version 2");
+    Shop.bid(group, 100, 105);
+    assertThat(Shop.highest(group)).isEqualTo(100);
   }
 
   @Test

@@ -21,6 +21,7 @@ final class Shop {
       """
       package shop;
       import dev.lockstep.api.*;
+      @Deterministic("its tests are about the faults that the gate cannot see")
       public final class Shop extends StoredService %s {
         private static final byte[] KEY = {1};
         private final ServiceHost host;

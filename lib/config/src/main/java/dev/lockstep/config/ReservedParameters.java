@@ -41,6 +41,9 @@ public final class ReservedParameters {
    */
   public static final String STORE = "lockstep.store";
 
+  /** The value of {@link #QUOTA} that {@code init} gives if it does not know the heap. */
+  public static final long QUOTA_FOR_ANY_HEAP = 16 << 20;
+
   /** The one value of {@link #STORE}. */
   public static final String DISK = "disk";
 

@@ -39,9 +39,15 @@ final class Analysis {
   private final Set<Activation> stale = new LinkedHashSet<>();
   private final Set<String> initialized = new HashSet<>();
   final Budget budget = new Budget();
+  private final boolean isCoarse;
   private int depth;
 
-  Analysis(Classes classes, String service) {
+  /**
+   * @param isCoarse whether all calls of one of the author's methods are taken together. That is
+   *     much less work in a large service, and may mix up the values of two callers
+   */
+  Analysis(Classes classes, String service, boolean isCoarse) {
+    this.isCoarse = isCoarse;
     this.classes = classes;
     heap = new Heap(classes, service, budget, stale::add);
     dispatch = new Dispatch(this);
@@ -55,7 +61,9 @@ final class Analysis {
 
   /** Calls a method, and returns what is known of that call so far. */
   Activation activate(Code code, Context given, List<Flow> operands, Set<Source> guard) {
-    Context context = given.judgedIf(code.isJudged());
+    Context context =
+        (isCoarse && code.isOwn ? Context.root(given.phase(), code.site()) : given)
+            .judgedIf(given.isJudged() || code.isJudged());
     Activation callee = activations.get(new Key(code, context));
     if (callee == null) {
       callee = new Activation(code, context);

@@ -55,9 +55,8 @@ final class Branches {
     BitSet common = isEnd ? new BitSet() : null;
     for (int next : successors(index)) {
       BitSet later = passed[next];
-      if (later != null && common == null) {
-        common = (BitSet) later.clone();
-      } else if (later != null) {
+      if (later != null) {
+        common = common == null ? (BitSet) later.clone() : common;
         common.and(later);
       }
     }

@@ -12,7 +12,7 @@ final class Budget {
     }
   }
 
-  private static final long STEPS = 20_000_000;
+  private static final long STEPS = 5_000_000;
 
   private long left = STEPS;
 
@@ -22,6 +22,10 @@ final class Budget {
     if (left < 0) {
       throw new Spent();
     }
+  }
+
+  boolean isSpent() {
+    return left < 0;
   }
 
   /** What has been found can always be collected. */

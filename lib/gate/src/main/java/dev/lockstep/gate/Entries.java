@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.AnnotationNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.RecordComponentNode;
@@ -91,10 +91,7 @@ final class Entries {
       String implementor = classes.implementor(service, method.name, method.desc);
       boolean isOverridden =
           !classes.isSubtype(requireNonNull(analysis.dispatch.lockstep.api), implementor);
-      boolean isMarked =
-          Stream.ofNullable(method.visibleAnnotations)
-              .flatMap(List::stream)
-              .anyMatch(each -> MARKS.contains(each.desc));
+      boolean isMarked = hasAny(method.visibleAnnotations, MARKS);
       Code code = requireNonNull(classes.code(api, method.name, method.desc));
       if ((isOverridden || isMarked) && !code.isJudged()) {
         analysis.reaching.add(
@@ -123,25 +120,25 @@ final class Entries {
     parts.forEach(each -> codeAll(each.descriptor + each.signature));
     String canonical =
         parts.stream().map(each -> each.descriptor).collect(Collectors.joining("", "(", ")V"));
+    Flow value = heap.given(Type.getObjectType(type), false);
+    boolean isString = hasAny(node.visibleAnnotations, Set.of("Ldev/lockstep/typed/AsString;"));
     for (MethodNode each : node.methods) {
       boolean isAccessor =
           each.desc.startsWith("()")
               && parts.stream().anyMatch(part -> part.name.equals(each.name));
+      boolean isMapping = isString && (each.name.equals("parse") || each.name.equals("toString"));
       if (each.name.equals("<init>") && each.desc.equals(canonical)) {
-        Flow made = Flow.of(new Thing(type, false, false));
-        Activation constructor = enter(type, each, Context.Phase.CALL, made);
-        requireNonNull(constructor).result = constructor.result.or(made);
-      } else if (isAccessor || isMarkedForText(each)) {
-        enter(type, each, Context.Phase.CALL, heap.given(Type.getObjectType(type), false));
+        // The values that calls get have been through it, and so may hold a hash table.
+        Activation constructor = requireNonNull(enter(type, each, Context.Phase.CALL, value));
+        constructor.result = constructor.result.or(value);
+      } else if (isAccessor || isMapping) {
+        enter(type, each, Context.Phase.CALL, value);
       }
     }
   }
 
-  /** Whether an annotation of Lockstep makes it a part of the type's mapping to a string. */
-  private static boolean isMarkedForText(MethodNode method) {
-    return Stream.ofNullable(method.visibleAnnotations)
-        .flatMap(List::stream)
-        .anyMatch(each -> each.desc.startsWith("Ldev/lockstep/typed/"));
+  private static boolean hasAny(@Nullable List<AnnotationNode> annotations, Set<String> wanted) {
+    return annotations != null && annotations.stream().anyMatch(each -> wanted.contains(each.desc));
   }
 
   private @Nullable Activation enter(

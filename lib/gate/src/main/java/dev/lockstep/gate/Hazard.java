@@ -49,6 +49,14 @@ enum Hazard {
     return this == HASH_ORDER || this == MEMBER_ORDER || this == PARALLEL;
   }
 
+  /**
+   * Whether a comparison can depend on it. A search of a hash table mostly finds the same in any
+   * order, and words in ASCII are the same in any charset.
+   */
+  boolean decidesBranches() {
+    return !isOrder() && this != CHARSET;
+  }
+
   /** Whether the author should hear of it even if it reaches no data. */
   boolean mattersAnywhere() {
     return this == CLOCK || this == RANDOM || this == IO || this == THREAD || this == STATE;

@@ -280,7 +280,11 @@ final class JdkCalls {
   private Flow result(Step step, Call call, Flow all, Flow results) {
     Type type = call.returned();
     if (Heap.isImmutable(type)) {
-      return all.derived().withConstant(constantOf(call));
+      boolean needsOnlyAscii =
+          call.name().matches("parse\\w*|equals|(starts|ends)With|matches|isEmpty");
+      return all.derived()
+          .keeping(each -> !needsOnlyAscii || each.hazard() != Hazard.CHARSET)
+          .withConstant(constantOf(call));
     } else if (call.name().equals("collect")) {
       return collect(step, call, all, results);
     } else if (isMemo(call) && !results.isInput()) {

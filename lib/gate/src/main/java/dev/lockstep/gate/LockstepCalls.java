@@ -13,7 +13,7 @@ final class LockstepCalls {
   /** Methods that only compute their result, or run the function that they are given. */
   private static final Pattern READS =
       Pattern.compile(
-          "(get|is|contains|size|length|bytes|first|last|after|before|range|scan|prefetch|now|caller"
+          "(get|is|contains|size|length|bytes|first|last|after|before|range|withPrefix|scan|prefetch|now|caller"
               + "|client|session|sequence|instance|position|timestampMicros|serviceVersion|parameters"
               + "|replica|directory|store|toString|hashCode|equals|atomically|runInBackground)([A-Z].*)?");
 
@@ -47,6 +47,9 @@ final class LockstepCalls {
       analysis.reach(step, arguments);
     }
     Flow results = analysis.dispatch.callBack(step.in(contextOfFunctions(step, call)), call, used);
+    if (step.phase() == Context.Phase.SETUP && call.name().equals("eventLog")) {
+      analysis.reach(step, results); // who may read
+    }
     Flow result = heap.given(step, call.returned()).after(used);
     if (call.name().equals("revertedBy")) {
       return call.receiver();

@@ -69,7 +69,7 @@ final class MethodFlow extends Interpreter<Flow> {
     public void execute(AbstractInsnNode at, Interpreter<Flow> flow) throws AnalyzerException {
       super.execute(at, flow);
       int top = getStackSize() - 1;
-      analysis.budget.spend(getLocals() + (top < 0 ? 0 : getStack(top).things().size()));
+      analysis.budget.spend(1 + (top < 0 ? 0 : getStack(top).things().size()));
       if (at instanceof MethodInsnNode call
           && call.name.equals("<init>")
           && top >= 0
@@ -124,7 +124,11 @@ final class MethodFlow extends Interpreter<Flow> {
 
   @Override
   public Flow merge(Flow one, Flow other) {
-    return one == other ? one : one.or(other);
+    if (one == other) {
+      return one;
+    }
+    analysis.budget.spend(one.things() == other.things() ? 0 : other.things().size());
+    return one.or(other);
   }
 
   /** The value as this instruction leaves it on the stack. */
@@ -231,13 +235,12 @@ final class MethodFlow extends Interpreter<Flow> {
     }
   }
 
-  /** A search of a hash table branches on each element, and mostly finds the same in any order. */
   private void onBranch(Step step, Flow condition) {
     AbstractInsnNode at = step.instruction();
     if (at instanceof JumpInsnNode
         || at instanceof TableSwitchInsnNode
         || at instanceof LookupSwitchInsnNode) {
-      Set<Source> sources = condition.inAnyOrder().sources();
+      Set<Source> sources = condition.keeping(each -> each.hazard().decidesBranches()).sources();
       if (!sources.isEmpty()) {
         analysis.control(step, step.code().branches().decidedBy(step.code().indexOf(at)), sources);
       }

@@ -27,7 +27,7 @@ public final class ServiceGate {
       new ClassValue<>() {
         @Override
         protected List<Finding> computeValue(Class<?> service) {
-          return analyze(service);
+          return analyze(service, false);
         }
       };
 
@@ -76,21 +76,24 @@ public final class ServiceGate {
             + "\nCorrect that, or mark a method or field that is harmless with @Deterministic. The option --accept-findings runs the code as it is");
   }
 
-  private static List<Finding> analyze(@Nullable Class<?> service) {
+  private static List<Finding> analyze(@Nullable Class<?> service, boolean isCoarse) {
     if (service == null || service.getClassLoader() == null) {
       return List.of();
     }
     String name = Type.getInternalName(service);
     Classes classes = new Classes(service.getClassLoader(), name);
-    Analysis analysis = new Analysis(classes, name);
+    Analysis analysis = new Analysis(classes, name, isCoarse);
     Entries entries = new Entries(analysis);
     Source unread = null;
     try {
       if (classes.node(name) == null) {
-        return analyze(service.getSuperclass()); // a generated proxy
+        return analyze(service.getSuperclass(), isCoarse); // a generated proxy
       }
       interpret(analysis, entries);
     } catch (RuntimeException | StackOverflowError e) {
+      if (analysis.budget.isSpent() && !isCoarse) {
+        return analyze(service, true);
+      }
       // Code that the JVM runs must be able to start, such as that of a newer compiler.
       Throwable cause = e;
       while (cause.getCause() != null) {

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** Returns to the state before a migration. On the executing thread. */
 @NullMarked
 final class MigrationUndo implements ServiceVersions.Undo {
+  /** A larger migration of a store on disk runs on, and cannot be undone. */
+  private static final long MOST_BYTES = 64 << 20;
+
   private final Recoverable state;
   private @Nullable OwnCheckpoint checkpoint;
 
@@ -28,11 +31,18 @@ final class MigrationUndo implements ServiceVersions.Undo {
     while (checkpoint != null && checkpoint.usesSnapshot()) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CommandWatch.LOOK_MILLIS));
     }
-    return state.snapshot();
+    Snapshot earlier = state.snapshot();
+    if (earlier instanceof StoredState.Marked marked) {
+      marked.keepUpTo(MOST_BYTES);
+    }
+    return earlier;
   }
 
   @Override
   public boolean revert(Snapshot earlier) {
+    if (earlier instanceof StoredState.Marked marked && marked.isLost()) {
+      return false;
+    }
     try {
       TentativeBatches.revert(state, earlier);
       return true;

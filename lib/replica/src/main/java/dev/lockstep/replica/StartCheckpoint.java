@@ -35,8 +35,11 @@ final class StartCheckpoint {
             + checkpoint.manifest().instance()
             + " ("
             + cause
-            + "); start it with the service and the version that wrote it, or see 'lockstep log"
-            + " --help' on how to drop it",
+            + "); start it with the service and the version that wrote it"
+            // Code that refuses a sound checkpoint would refuse the log too.
+            + (cause instanceof IllegalStateException
+                ? ""
+                : ", or see 'lockstep log --help' on how to drop it"),
         cause);
   }
 

@@ -1,6 +1,7 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.api.StateSize;
+import dev.lockstep.api.StoredValues;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.OptionalLong;
@@ -42,7 +43,9 @@ final class StateWatch {
           "the state has no quota, so clients can fill the heap of all replicas; a quarter of this"
               + " heap is "
               + (heapBytes / 4 >> 20)
-              + " MiB (lockstep kv quota DIR --help)");
+              + " MiB (lockstep "
+              + (service instanceof StoredValues ? "" : "kv ")
+              + "quota DIR --help)");
     }
   }
 

@@ -153,6 +153,17 @@ final class StoredState implements Recoverable {
       mark.close();
     }
 
+    /** The writes of a store on disk may not fit the heap, so this can then be lost. */
+    void keepUpTo(long weight) {
+      if (onDisk) {
+        mark.closeAfter(weight);
+      }
+    }
+
+    boolean isLost() {
+      return !mark.isOpen();
+    }
+
     @Override
     public void writeTo(OutputStream out) {
       throw new IllegalStateException("a marked state must be captured to be written");

@@ -3,6 +3,7 @@ package dev.lockstep.replica;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.StateSize;
+import dev.lockstep.api.StoredValues;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ManagerApprovals;
 import dev.lockstep.config.ReservedParameters;
@@ -31,7 +32,13 @@ public final class ViewApprovals implements ManagedService.Approvals {
       managed.setApprovals(this);
     }
     if (ServiceReplica.innermost(service) instanceof StateSize sized) {
-      ReservedParameters.quota(cluster.parameters()).ifPresent(sized::setFirstQuota);
+      long quota = ReservedParameters.quota(cluster.parameters()).orElse(0);
+      // Typed services had no quota at first, so scripts that name no heap must not get a small
+      // one.
+      if (quota > 0
+          && !(sized instanceof StoredValues && quota == ReservedParameters.QUOTA_FOR_ANY_HEAP)) {
+        sized.setFirstQuota(quota);
+      }
     }
   }
 

@@ -72,6 +72,20 @@ class ServiceCodeTest {
   }
 
   @Test
+  void theLibrariesThatAManifestNamesCount() throws Exception {
+    Path jar = folder.resolve("shop.jar");
+    Path manifest =
+        Files.writeString(
+            folder.resolve("manifest"), "Class-Path: shop.jar lib/rules.jar gone.jar\n");
+    tool("jar", "cfm", jar, manifest, "-C", build(1, 1), "com/acme/Shop.class");
+    Path library = Files.createDirectory(folder.resolve("lib")).resolve("rules.jar");
+    tool("jar", "cf", library, "-C", build(1, 1), "com/acme/Rule.class");
+    long first = alone(jar);
+    tool("jar", "cf", library, "-C", build(2, 1), "com/acme/Rule.class");
+    assertThat(alone(jar)).isNotEqualTo(first);
+  }
+
+  @Test
   void anEmbeddedServiceCountsByTheClassesThatItReaches() throws Exception {
     assertThat(embedded(build(1, 1)))
         .isEqualTo(embedded(build(1, 2)))

@@ -8,7 +8,6 @@ import static dev.lockstep.testkit.ServiceCheck.SNAPSHOTS;
 
 import dev.lockstep.api.BatchExecutable;
 import dev.lockstep.api.Executable;
-import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Replier;
@@ -22,6 +21,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -59,19 +59,19 @@ final class CheckedService<S extends Executable & Recoverable> {
   private final S service;
   private final WatchedHost host;
   private final Function<ServiceHost, S> factory;
-  private final ManagedService.Approvals approvals;
+  private final Consumer<Executable> preparation;
   private final Findings findings;
 
   CheckedService(
       S service,
       WatchedHost host,
       Function<ServiceHost, S> factory,
-      ManagedService.Approvals approvals,
+      Consumer<Executable> preparation,
       Findings findings) {
     this.service = service;
     this.host = host;
     this.factory = factory;
-    this.approvals = approvals;
+    this.preparation = preparation;
     this.findings = findings;
   }
 
@@ -248,9 +248,7 @@ final class CheckedService<S extends Executable & Recoverable> {
       WatchedHost watched = new WatchedHost(scratch, host.isStoreOnDisk());
       S copy = factory.apply(watched);
       try {
-        if (copy instanceof ManagedService managed) {
-          managed.setApprovals(approvals);
-        }
+        preparation.accept(copy);
         copy.onUnverified();
         ByteArrayInputStream in = new ByteArrayInputStream(state);
         watched.readStore(in);

@@ -24,6 +24,7 @@ import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.DiskVoteFiles;
 import dev.lockstep.replica.ServiceReplica;
+import dev.lockstep.replica.ViewApprovals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -165,7 +166,12 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
 
   private void check(ServiceReplica.Builder builder, S service, WatchedHost host) {
     CheckedService<S> checked =
-        new CheckedService<>(service, host, settings.service, builder.approvals(), findings);
+        new CheckedService<>(
+            service,
+            host,
+            settings.service,
+            ((ViewApprovals) builder.approvals())::prepare,
+            findings);
     builder.decorator(plain -> checked.executable());
     if (settings.replier != null) {
       builder.replier(checked.replier(settings.replier));

@@ -31,11 +31,7 @@ class ServiceChecksTest {
   private <S extends Executable & Recoverable> Executable replica(int id, Supplier<S> service) {
     TestHost host = new TestHost(new byte[32], id, Map.of());
     return new CheckedService<>(
-            service.get(),
-            new WatchedHost(host, false),
-            any -> service.get(),
-            (a, b) -> false,
-            findings)
+            service.get(), new WatchedHost(host, false), any -> service.get(), copy -> {}, findings)
         .executable();
   }
 

@@ -226,8 +226,11 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
    * The parameters that bound the state of a group whose replicas have this heap, if it is known.
    */
   protected Map<String, String> firstQuota(OptionalLong heapBytes) {
-    return Map.of(
-        ReservedParameters.QUOTA, "" + heapBytes.orElse(LEAST_HEAP_BYTES) / HEAP_PER_QUOTA);
+    long quota =
+        heapBytes.isPresent()
+            ? heapBytes.getAsLong() / HEAP_PER_QUOTA
+            : ReservedParameters.QUOTA_FOR_ANY_HEAP;
+    return Map.of(ReservedParameters.QUOTA, "" + quota);
   }
 
   /** Whether {@code --store disk} is allowed. An application's {@code init} must say so itself. */

@@ -232,6 +232,9 @@ public final class RollingStore implements SortedStore {
       undo.add(new Sealed(open));
       writer.unwritten.addFirst(open);
       open = new Changes();
+      if (!marks.isEmpty() && --marks.get(0).segmentsLeft == 0) {
+        marks.remove(0);
+      }
     }
     settle();
     isWriting = false;
@@ -348,7 +351,18 @@ public final class RollingStore implements SortedStore {
     private final long pace = open.pace;
     private final long markedChecksum = checksum;
 
+    private long segmentsLeft = Long.MAX_VALUE;
+
     private Mark() {}
+
+    /** Lets it close by itself once the later writes weigh about this much, to spare the heap. */
+    public void closeAfter(long weight) {
+      segmentsLeft = Math.max(1, weight / Changes.fullWeight(pieceBytes));
+    }
+
+    public boolean isOpen() {
+      return marks.contains(this);
+    }
 
     private int offset() {
       return (int) (position - forgotten);

@@ -6,6 +6,7 @@ import dev.lockstep.fabric.msp.Identity;
 import dev.lockstep.fabric.msp.MspManager;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.hyperledger.fabric.protos.common.ConfigGroup;
@@ -108,9 +109,12 @@ public final class PolicyTree {
 
   private static String unsatisfied(int satisfied, int needed, String name) {
     return String.format(
+        Locale.ROOT,
         "implicit policy evaluation failed - %d sub-policies were satisfied, but this policy"
             + " requires %d of the '%s' sub-policies to be satisfied",
-        satisfied, needed, name);
+        satisfied,
+        needed,
+        name);
   }
 
   /** The group below with this name; null if there is none. */

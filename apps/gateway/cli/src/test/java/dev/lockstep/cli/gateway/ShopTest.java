@@ -107,8 +107,8 @@ class ShopTest extends GroupTest {
 
   @Test
   void newGroupHasItsFirstQuotaAndTheManagersChangeIt() throws Exception {
-    start("--heap 64MiB");
-    assertThat(group.ok("quota @g --json")).contains("\"quota_bytes\" : " + (16 << 20));
+    start("--heap 128MiB");
+    assertThat(group.ok("quota @g --json")).contains("\"quota_bytes\" : " + (32 << 20));
     group.ok("quota @g 1KiB");
     group.ok("down @g");
     group.ok("up @g");
@@ -119,6 +119,12 @@ class ShopTest extends GroupTest {
       assertThat(group.ok("quota @g none")).contains("Quota: none");
       assertThat(call(gateway, "add", item("a"))).startsWith("200");
     }
+  }
+
+  @Test
+  void aGroupThatNamesNoHeapHasNoQuota() {
+    start("");
+    assertThat(group.ok("quota @g")).contains("Quota: none");
   }
 
   @Test

@@ -37,8 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class DefaultQuota {
-  private static final long FOR_ANY_HEAP =
-      InitCommand.LEAST_HEAP_BYTES / InitCommand.HEAP_PER_QUOTA;
+  private static final long FOR_ANY_HEAP = ReservedParameters.QUOTA_FOR_ANY_HEAP;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** Below this, replicas warn in their logs too. */

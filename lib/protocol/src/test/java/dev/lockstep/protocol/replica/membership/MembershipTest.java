@@ -20,6 +20,7 @@ import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.Extensions;
 import dev.lockstep.protocol.view.Genesis;
 import dev.lockstep.protocol.view.Policy;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.Signed;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.View.Managers;
@@ -275,8 +276,28 @@ class MembershipTest implements ViewListener {
   }
 
   @Test
+  void fourthRulesComeLikeTheThirdAndStayThroughASwitchOfTheService() {
+    execute(10, approved(ViewChange.of(first).withThirdRules()));
+    deliver(12);
+    ViewChange fourth = ViewChange.of(facts.views.newest()).withRules(RulesVersion.FOURTH);
+    ViewChange stale = ViewChange.of(first).withRules(RulesVersion.FOURTH);
+    for (ViewChange change : List.of(fourth, stale)) {
+      assertThat(execute(13, new ViewChange.Request(change, List.of(), List.of())))
+          .as("the answer of release 0.5")
+          .isEqualTo(execute(13, Bytes.EMPTY));
+    }
+    assertThat(execute(13, approved(fourth)).isDone()).isTrue();
+    deliver(15);
+    assertThat(
+            execute(16, approved(ViewChange.of(facts.views.newest()).withServiceVersion(2)))
+                .isDone())
+        .isTrue();
+    assertThat(facts.views.newest().rulesVersion()).isEqualTo(RulesVersion.FOURTH);
+  }
+
+  @Test
   void itHaltsAtApprovedRulesThatItDoesNotKnow() {
-    Extensions later = new Extensions(Map.of(Extensions.Key.RULES, 4));
+    Extensions later = new Extensions(Map.of(Extensions.Key.RULES, RulesVersion.NEWEST + 1));
     execute(
         10,
         approved(
