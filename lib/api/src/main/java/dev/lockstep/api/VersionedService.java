@@ -31,8 +31,9 @@ public interface VersionedService {
    * If a switch skips versions, it is called for each in turn. It runs on the executing thread,
    * must be deterministic, and may write to the {@linkplain ServiceHost#store store}.
    *
-   * <p>If it throws, the replica stops and keeps the state from before the switch, so that
-   * corrected code can start.
+   * <p>If it throws, its changes are undone, and the earlier version stays in force until the
+   * managers switch to a higher one. Before version 4 of the group's rules, and in a service that
+   * attests, the replica stops instead, so that corrected code can start.
    */
   default void onUpgrade(int version) {}
 
