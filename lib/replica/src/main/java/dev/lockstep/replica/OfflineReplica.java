@@ -109,13 +109,8 @@ final class OfflineReplica {
               null,
               divergedAt,
               failure::complete);
-      if (ending == Ending.MIGRATION) {
-        new CodeFindings(given)
-            .refusal(check.past().orElse(CodeFindings.Past.UNKNOWN))
-            .ifPresent(failure::complete);
-        if (failure.isDone()) {
-          return;
-        }
+      if (ending == Ending.MIGRATION && isRefusedByGate(check)) {
+        return;
       }
       CheckpointStore checkpoints = ReplicaStorage.checkpoints(given.cluster, given.settings);
       StoredState stored = ReplicaStorage.state(given, checkpoints);
@@ -179,15 +174,9 @@ final class OfflineReplica {
               executor,
               core);
         } else if (ending == Ending.MIGRATION && !failure.isDone()) {
-          if (!check.isUnchanged()) {
-            checkValues(stored, earlierValues, executor);
-          }
-          migrate(
-              core.view(),
-              Math.min(latestVersion, versions.range().newest()),
-              next,
-              executor,
-              watch);
+          checkValues(check.isUnchanged() ? null : stored, executor);
+          int version = Math.min(latestVersion, versions.range().newest());
+          migrate(core.view(), version, next, executor, watch);
         }
         warning = check.warning();
         if (failure.isDone()) {
@@ -206,11 +195,17 @@ final class OfflineReplica {
     }
   }
 
-  private void checkValues(
-      @Nullable StoredState stored, @Nullable StoredValues earlier, ServiceExecutor executor) {
+  private boolean isRefusedByGate(EffectCheck check) {
+    new CodeFindings(given)
+        .refusal(check.past().orElse(CodeFindings.Past.UNKNOWN))
+        .ifPresent(failure::complete);
+    return failure.isDone();
+  }
+
+  private void checkValues(@Nullable StoredState stored, ServiceExecutor executor) {
     StoredValues values = ValueCheck.of(given.service);
-    if (stored != null && values != null && !failure.isDone()) {
-      new ValueCheck(values, earlier, executor.inForce.get().inForce())
+    if (stored != null && values != null) {
+      new ValueCheck(values, earlierValues, executor.inForce.get().inForce())
           .run(stored.store())
           .ifPresent(failure::complete);
     }
