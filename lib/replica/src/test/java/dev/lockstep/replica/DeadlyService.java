@@ -14,7 +14,7 @@ final class DeadlyService implements Service {
 
   @Override
   public byte[] executeUnordered(byte[] command, MessageContext context) {
-    throw new LinkageError("for the test");
+    throw new InternalError("for the test"); // as a store does whose disk has failed
   }
 
   @Override
