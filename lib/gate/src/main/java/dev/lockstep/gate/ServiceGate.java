@@ -59,7 +59,8 @@ public final class ServiceGate {
 
   /** The message that refuses a service for the findings that reach data, if there are any. */
   public static Optional<String> refusal(List<Finding> findings) {
-    return describe(findings.stream().filter(Finding::reachesData).toList());
+    return describe(findings.stream().filter(Finding::reachesData).toList())
+        .map(text -> text + ". A replica's option --accept-findings runs the code as it is");
   }
 
   static Optional<String> describe(List<Finding> findings) {
@@ -72,8 +73,7 @@ public final class ServiceGate {
       text.append("\n  and ").append(findings.size() - MOST_SHOWN).append(" more");
     }
     return Optional.of(
-        text
-            + "\nCorrect that, or mark a method or field that is harmless with @Deterministic. The option --accept-findings runs the code as it is");
+        text + "\nCorrect that, or mark a method or field that is harmless with @Deterministic");
   }
 
   private static List<Finding> analyze(@Nullable Class<?> service, boolean isCoarse) {

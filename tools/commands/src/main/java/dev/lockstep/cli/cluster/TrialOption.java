@@ -76,6 +76,8 @@ public final class TrialOption {
             .filter(ChosenService::isOwn);
     if (running.isPresent()) {
       run(newest, running.get(), version, out);
+      out.println("The migration to version " + version + " succeeds on that state.");
+      out.flush();
     }
   }
 
