@@ -19,4 +19,7 @@ public interface StoredValues {
    * @throws RuntimeException if the entry cannot be read
    */
   byte @Nullable [] reread(byte[] key, byte[] value, int serviceVersion);
+
+  /** Names an entry that {@link #reread} has decoded or refused, for the operator. */
+  String nameOfEntry(byte[] key);
 }

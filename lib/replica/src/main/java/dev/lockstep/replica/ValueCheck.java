@@ -1,6 +1,5 @@
 package dev.lockstep.replica;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.SortedStore;
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 final class ValueCheck {
   private static final Logger LOG = LoggerFactory.getLogger(ValueCheck.class);
-  private static final int SHOWN_BYTES = 100;
+  private static final int SHOWN_CHARS = 200;
 
   private final StoredValues code;
   private final @Nullable StoredValues earlier;
@@ -68,11 +67,11 @@ final class ValueCheck {
               : Arrays.equals(before, code.reread(key, value, version));
       return isSame
           ? null
-          : "this code reads the stored entry "
+          : "this code reads "
               + shown(key)
               + " as another value than before. Let constructors and accessors keep old values, and change them in a migration";
     } catch (RuntimeException | AssertionError e) {
-      return "this code cannot read the stored entry "
+      return "this code cannot read "
           + shown(key)
           + ": "
           + e.getMessage()
@@ -92,9 +91,9 @@ final class ValueCheck {
     return false;
   }
 
-  /** The readable parts of a key. */
-  private static String shown(byte[] key) {
-    String text = new String(key, 0, Math.min(key.length, SHOWN_BYTES), UTF_8);
-    return "'" + text.replaceAll("[\\p{C}\\uFFFD]+", " ").strip() + "'";
+  /** Clients choose the keys. */
+  private String shown(byte[] key) {
+    String name = code.nameOfEntry(key).replaceAll("\\p{C}", "?");
+    return name.length() > SHOWN_CHARS ? name.substring(0, SHOWN_CHARS) + "..." : name;
   }
 }

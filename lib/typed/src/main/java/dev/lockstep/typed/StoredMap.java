@@ -1,5 +1,7 @@
 package dev.lockstep.typed;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.lockstep.api.SortedStore;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -76,6 +78,16 @@ public final class StoredMap<K, V> {
         .put(keyAgain)
         .put(valueAgain)
         .array();
+  }
+
+  String nameOf(byte[] key) {
+    try {
+      Object decoded = keys.decode(key, prefix.length);
+      return "the entry "
+          + new String(CanonicalJson.write("", keys.json(), decoded, Codec.CLIENT), UTF_8);
+    } catch (RuntimeException unreadable) {
+      return "a key";
+    }
   }
 
   /** Whether the key has a value. */

@@ -348,6 +348,13 @@ public abstract class TypedService extends StoredService
   }
 
   @Override
+  public final String nameOfEntry(byte[] key) {
+    String name = StoreLayout.nameIn(key);
+    StoredMap<?, ?> map = maps.get(name);
+    return (map == null ? "an entry" : map.nameOf(key)) + " of '" + name + "'";
+  }
+
+  @Override
   public final byte @Nullable [] answer(byte[] query, MessageContext context) {
     int version = context.serviceVersion();
     return Arrays.equals(query, ServiceDescription.question())

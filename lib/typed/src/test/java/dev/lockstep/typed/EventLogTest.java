@@ -184,7 +184,7 @@ class EventLogTest {
   void trialOfNewCodeReadsTheEvents() {
     byte[] key = StoreLayout.ENTRY.prefix("said");
     byte[] json = "{\"text\":\"a\"}".getBytes(UTF_8);
-    assertThat(service.reread(key, json, 1)).isEqualTo(json);
+    assertThat(service.reread(key, json, 1)).isEqualTo(StoreLayout.join(key, json));
     assertThatThrownBy(() -> service.reread(key, "{}".getBytes(UTF_8), 1))
         .hasMessageContaining("'said'");
   }

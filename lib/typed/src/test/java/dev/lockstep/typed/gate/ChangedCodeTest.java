@@ -94,13 +94,13 @@ class ChangedCodeTest {
             ACCOUNT,
             inRecord.formatted(
                 "public Account { if (name.length() < 6) throw new IllegalArgumentException(); }"),
-            "cannot read the stored entry 'accounts Alice'"),
+            "cannot read the entry \"Alice\" of 'accounts'"),
         arguments(
             "a constructor that trims",
             true,
             ACCOUNT,
             inRecord.formatted("public Account { name = name.substring(0, 3); }"),
-            "reads the stored entry 'accounts Alice' as another value"),
+            "reads the entry \"Alice\" of 'accounts' as another value"),
         arguments(
             "an accessor in another unit",
             true,

@@ -263,6 +263,6 @@ class EtcdCommandsTest {
     assertThat(group.path("g/replica-0/replica.yaml"))
         .content()
         .containsOnlyOnce("version:")
-        .contains("version: 3");
+        .contains("version: 4");
   }
 }
