@@ -69,12 +69,20 @@ class ChangedResultsTest extends GroupTest {
   }
 
   @Test
-  void unchangedCodeStartsWhateverItGives() throws Exception {
+  void unchangedCodeStartsWithOtherReplies() throws Exception {
     group.init("--replicas 1");
-    Shop.start(group, "n = System.nanoTime(); reply += n;");
+    Shop.start(group, "reply += System.nanoTime();");
     group.copy("v1", "moved");
     group.ok("roll @g --classpath @moved");
-    assertThat(group.ok("status @g")).contains("other replies and writes", "not deterministic");
+    assertThat(group.ok("status @g")).contains("other replies", "not deterministic");
+  }
+
+  @Test
+  void aRollTriesUnchangedCodeTooAndRefusesOtherWrites() throws Exception {
+    group.init("--replicas 1");
+    Shop.start(group, "n = System.nanoTime();");
+    assertThat(group.refused("roll @g"))
+        .contains("nothing was changed", "other writes", "not deterministic");
   }
 
   @Test

@@ -68,7 +68,10 @@ public record Condition(Code code, String message) {
     SERVICE_WARNING(Severity.WARNING, "See that application's page of the manual."),
     TRANSFER_REPEATS(
         Severity.WARNING,
-        "Reduce the writes until it is ready, and check its disk, CPU and network.");
+        "Reduce the writes until it is ready, and check its disk, CPU and network."),
+    CODE_FINDING(Severity.WARNING, "Correct it, or mark the place with @Deterministic."),
+    MIGRATION_FAILED(
+        Severity.WARNING, "Deploy corrected code with a higher version, and switch again.");
 
     private final Severity severity;
     private final String remedy;

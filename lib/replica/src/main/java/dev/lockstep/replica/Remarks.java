@@ -28,6 +28,8 @@ record Remarks(
           Code.STORAGE_DAMAGED,
           Code.DISK_FULL,
           Code.RESULTS_VARY,
+          Code.CODE_FINDING,
+          Code.MIGRATION_FAILED,
           Code.SERVICE_WARNING);
 
   List<Condition> all() {
@@ -35,7 +37,8 @@ record Remarks(
     certificates.warnings().forEach(text -> all.add(Code.CERTIFICATE_EXPIRING.because(text)));
     store.warnings().forEach(text -> all.add(Code.STORE_TOO_LARGE.because(text)));
     service.warnings().forEach(text -> all.add(Code.RESULTS_VARY.because(text)));
-    service.codeWarnings().forEach(text -> all.add(Code.SERVICE_WARNING.because(text)));
+    service.findings().forEach(text -> all.add(Code.CODE_FINDING.because(text)));
+    service.inForce().warning().ifPresent(text -> all.add(Code.MIGRATION_FAILED.because(text)));
     try {
       if (given.innermost() instanceof StateSize state) {
         Health.ofQuota(state, given.cluster.view().limits().requestBytes()).ifPresent(all::add);

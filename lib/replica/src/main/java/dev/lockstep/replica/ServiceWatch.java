@@ -159,9 +159,9 @@ final class ServiceWatch {
     return executor.inForce;
   }
 
-  /** What is wrong with the service's code or its version. Any thread. */
-  List<String> codeWarnings() {
-    return Stream.concat(inForce().warning().stream(), findings.warnings().stream()).toList();
+  /** What the gate has found in the service's code. Any thread. */
+  List<String> findings() {
+    return findings.warnings();
   }
 
   /** How long the present command or read has run. Any thread. */

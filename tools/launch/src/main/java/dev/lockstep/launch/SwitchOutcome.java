@@ -34,7 +34,11 @@ public final class SwitchOutcome {
         if (each.ofView() >= view.serviceVersion()
             && Collections.frequency(answers, each) > (view.byzantine() ? view.faults() : 0)) {
           if (each.isHeld()) {
-            throw new GroupException(each.describeHold() + ". The replicas' logs name the cause");
+            throw new GroupException(
+                each.describeHold()
+                    + ". The replicas' logs name the cause. Correct the migration or the data, deploy code whose version() is "
+                    + (each.ofView() + 1L)
+                    + ", and run 'lockstep view upgrade-service DIR' again");
           }
           return;
         }

@@ -28,15 +28,12 @@ public record VersionsQuery(int newestRules, int ofView, int inForce) {
     return inForce < ofView;
   }
 
-  /** What that means, and what helps. */
+  /** What that means. */
   public String describeHold() {
     return "the switch to version "
         + ofView
         + " has failed in a migration, and the service goes on under version "
-        + inForce
-        + ". Correct the migration or the data, deploy code whose version() is "
-        + (ofView + 1L)
-        + ", and run 'lockstep view upgrade-service DIR' again";
+        + inForce;
   }
 
   public byte[] encode() {
