@@ -96,6 +96,8 @@ class ServiceVersionsTest extends GroupTest {
     assertThat(Shop.highest(group)).isEqualTo(106);
     assertThat(group.run("status @g").out()).contains("runs version 1.", "onUpgrade(2) fails");
     awaitCheckpoints(0);
+    group.ok("roll @g --classpath @v1");
+    Shop.bid(group, 0);
     Shop.build(group, "v3", BY_VERSION, 1, 3, MIGRATE);
     group.ok("roll @g --classpath @v3");
     assertThat(Shop.highest(group)).isEqualTo(106);

@@ -100,7 +100,10 @@ final class Dispatch {
     if (call.name().matches("writeValue.*|toJson") && !objects.sortsJsonMaps) {
       used = used.after(objects.hashOrder(step, heap.reachable(step, operands), call.shown()));
     }
-    Flow results = callBack(step, call, used);
+    // A memoizing supplier runs its function at its first use, and keeps the result.
+    boolean memoizes = call.name().startsWith("memoize");
+    Step use = memoizes ? step.in(step.context().in(Context.Phase.CALL)) : step;
+    Flow results = callBack(use, call, used);
     if (!classes.isRead(call.owner()) && JdkTables.isMutator(call.name())) {
       // Only a builder or a tree that this call made keeps it: a shared mapper does not.
       for (Thing each : heap.reachable(step, operands)) {
@@ -114,14 +117,19 @@ final class Dispatch {
     Type type = call.returned();
     if (Heap.isImmutable(type)) {
       return used.after(results);
-    } else if (Heap.isErased(type) || classes.isRead(type.getInternalName())) {
+    } else if (!memoizes && (Heap.isErased(type) || classes.isRead(type.getInternalName()))) {
       return heap.given(step, type)
           .or(results)
           .or(heap.contents(step, call.receiver()))
           .after(used);
     }
     Thing made = heap.make(step, type.getInternalName());
-    heap.write(step, made, Thing.CONTENTS, results.after(used), Heap.Change.NONE);
+    heap.write(
+        use,
+        made,
+        Thing.CONTENTS,
+        results.after(used),
+        memoizes && results.isInput() ? Heap.Change.STORES : Heap.Change.NONE);
     heap.write(step, made, Thing.WRAPPED, operands, Heap.Change.NONE);
     return Flow.of(made).after(used);
   }

@@ -59,10 +59,7 @@ final class JdkCalls {
       return combine(step, call);
     }
     Flow all = held.or(passed);
-    boolean hasTies =
-        Flow.of(call.arguments()).things().stream()
-            .anyMatch(each -> each.maker.equals("comparingByValue"));
-    boolean isOrderFree = JdkTables.isOrderFree(call) && !hasTies;
+    boolean isOrderFree = JdkTables.isOrderFree(call) && !JdkTables.leavesTies(call);
     if (isOrderFree) {
       // Which element is asked about may still depend on the order.
       all = all.inAnyOrder().after(Flow.of(call.operands()).sources());

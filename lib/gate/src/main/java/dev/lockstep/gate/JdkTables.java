@@ -111,6 +111,15 @@ final class JdkTables {
     return ORDER_FREE.matcher(call.name()).matches();
   }
 
+  /**
+   * Whether its comparator may find two elements equal. People mostly sort by a unique key, but
+   * look for the largest amount.
+   */
+  static boolean leavesTies(Call call) {
+    String makers = call.name().matches("min|max") ? "comparing(?!ByKey).*" : "comparingByValue";
+    return Flow.of(call.arguments()).things().stream().anyMatch(each -> each.maker.matches(makers));
+  }
+
   static boolean visitsReceiver(Call call) {
     return VISITS.matcher(call.name()).matches();
   }

@@ -59,21 +59,36 @@ public final class ServiceGate {
 
   /** The message that refuses a service for the findings that reach data, if there are any. */
   public static Optional<String> refusal(List<Finding> findings) {
+    List<Finding> missing =
+        findings.stream().filter(each -> each.reachesData() && each.isMissingCode()).toList();
+    if (!missing.isEmpty()) {
+      return Optional.of(
+          "the service's class path is incomplete:"
+              + list(missing)
+              + "\nA jar finds its libraries by the Class-Path in its manifest, usually in lib/ beside it");
+    }
     return describe(findings.stream().filter(Finding::reachesData).toList())
         .map(text -> text + ". A replica's option --accept-findings runs the code as it is");
   }
 
   static Optional<String> describe(List<Finding> findings) {
-    if (findings.isEmpty()) {
-      return Optional.empty();
-    }
-    StringBuilder text = new StringBuilder("the service's code can give replicas different data:");
-    findings.stream().limit(MOST_SHOWN).forEach(each -> text.append("\n  ").append(each.text()));
+    return findings.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "the service's code can give replicas different data:"
+                + list(findings)
+                + "\nCorrect that, or mark a method or field that is harmless with @Deterministic");
+  }
+
+  private static String list(List<Finding> findings) {
+    StringBuilder text = new StringBuilder();
+    findings.stream()
+        .limit(MOST_SHOWN)
+        .forEach(each -> text.append("\n  ").append(each.text()).append('.'));
     if (findings.size() > MOST_SHOWN) {
-      text.append("\n  and ").append(findings.size() - MOST_SHOWN).append(" more");
+      text.append("\n  There are ").append(findings.size() - MOST_SHOWN).append(" more.");
     }
-    return Optional.of(
-        text + "\nCorrect that, or mark a method or field that is harmless with @Deterministic");
+    return text.toString();
   }
 
   private static List<Finding> analyze(@Nullable Class<?> service, boolean isCoarse) {

@@ -3,6 +3,7 @@ package dev.lockstep.gate;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 
 /**
  * One instruction of an activation.
@@ -54,7 +55,10 @@ record Step(
 
   /** The line of the author's own code that leads here. */
   Site site() {
-    return code().isOwn ? code().siteOf(instruction) : context.site();
+    boolean isGenerated =
+        instruction instanceof InvokeDynamicInsnNode call
+            && call.bsm.getOwner().endsWith("/ObjectMethods");
+    return code().isOwn && !isGenerated ? code().siteOf(instruction) : context.site();
   }
 
   Source source(Hazard hazard, String what) {

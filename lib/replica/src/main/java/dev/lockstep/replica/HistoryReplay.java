@@ -64,6 +64,7 @@ public final class HistoryReplay {
   private final Path data;
   private @Nullable Function<ServiceHost, ? extends Executable> earlier;
   private LongConsumer progress = instance -> {};
+  private @Nullable Function<ServiceHost, ? extends Executable> reader;
   private boolean acceptsFindings;
   private int latestVersion = Integer.MAX_VALUE;
 
@@ -124,6 +125,12 @@ public final class HistoryReplay {
    */
   public HistoryReplay earlierCode(Function<ServiceHost, ? extends Executable> service) {
     earlier = service;
+    return this;
+  }
+
+  /** See {@link ServiceReplica.Builder#earlierCode}. This code only reads the stored values. */
+  public HistoryReplay earlierReader(Function<ServiceHost, ? extends Executable> service) {
+    reader = service;
     return this;
   }
 
@@ -246,6 +253,7 @@ public final class HistoryReplay {
             ReplicaCredentials.generate("replay"),
             host -> (Executable & Recoverable) service.apply(host));
     builder.acceptsFindings = acceptsFindings;
+    builder.earlierCode = reader;
     return new OfflineReplica(builder, DivergenceMarks.read(data).first());
   }
 

@@ -128,14 +128,7 @@ final class OfflineReplica {
               results::addAll,
               failure::complete,
               System::nanoTime);
-      // Exceptions of the past are no news, but the last one may explain a refusal.
-      AtomicReference<Runnable> explanation = new AtomicReference<>(() -> {});
-      executor.failures.divertTo(
-          (context, thrown) -> {
-            if (!failure.isDone()) {
-              explanation.set(() -> executor.failures.log(context, thrown));
-            }
-          });
+      AtomicReference<Runnable> explanation = keepLastException(executor);
       try {
         if (stored != null) {
           stored.start(segments, failure::complete);
@@ -150,9 +143,11 @@ final class OfflineReplica {
         Checkpoint start = restore(checkpoints, executor);
         StartState found = log.start(start);
         ServiceVersions versions = new ServiceVersions(given.service, failure::complete);
-        // It explains a checkpoint that cannot be read, too.
-        versions.refusal(self, given.cluster, found).ifPresent(failure::obtrudeValue);
         executor.startIn(versions, ServiceVersions.viewOf(start, given.cluster.view()));
+        // It explains a checkpoint that cannot be read, too.
+        versions
+            .refusal(self, given.cluster, found, executor.inForce.get())
+            .ifPresent(failure::obtrudeValue);
         OfflineCore core =
             new OfflineCore(
                 given.cluster, given.settings, given.credentials, found, stored != null);
@@ -195,6 +190,18 @@ final class OfflineReplica {
     }
   }
 
+  /** Exceptions of the past are no news, but the last one may explain a refusal. */
+  private AtomicReference<Runnable> keepLastException(ServiceExecutor executor) {
+    AtomicReference<Runnable> explanation = new AtomicReference<>(() -> {});
+    executor.failures.divertTo(
+        (context, thrown) -> {
+          if (!failure.isDone()) {
+            explanation.set(() -> executor.failures.log(context, thrown));
+          }
+        });
+    return explanation;
+  }
+
   private boolean isRefusedByGate(EffectCheck check) {
     new CodeFindings(given)
         .refusal(check.past().orElse(CodeFindings.Past.UNKNOWN))
@@ -205,7 +212,10 @@ final class OfflineReplica {
   private void checkValues(@Nullable StoredState stored, ServiceExecutor executor) {
     StoredValues values = ValueCheck.of(given.service);
     if (stored != null && values != null) {
-      new ValueCheck(values, earlierValues, executor.inForce.get().inForce())
+      new ValueCheck(
+              values,
+              Optional.ofNullable(given.earlierValues()).orElse(earlierValues),
+              executor.inForce.get().inForce())
           .run(stored.store())
           .ifPresent(failure::complete);
     }

@@ -275,7 +275,7 @@ final class ReplicaAssembly {
               state.checkpoint() == null ? 0 : state.checkpoint().instance(),
               (part, done) ->
                   protocol.loop().execute(() -> protocol.replay(core, ports, state, part, done)));
-      serviceWatch.onReplayed();
+      serviceWatch.onReplayed(given);
       protocol.loop().submit(() -> protocol.start(core, ports, state)).get();
       executor.hand(List.of()); // a first state may have a deadline too
       tellDeadline();
@@ -326,7 +326,7 @@ final class ReplicaAssembly {
 
   private void followViews(Replica core) {
     contacts.refresh(core.peers(), protocol.view());
-    serviceWatch.versions().requireKnown(contacts.newest());
+    serviceWatch.versions().requireKnown(contacts.newest(), serviceWatch.inForce().get());
   }
 
   /** How the votes were found. */

@@ -7,6 +7,7 @@ import dev.lockstep.api.Replier;
 import dev.lockstep.api.RequestVerifier;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.ServiceWrapper;
+import dev.lockstep.api.StoredValues;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.KnownViews;
 import dev.lockstep.config.ReplicaDirectory;
@@ -133,6 +134,7 @@ public final class ServiceReplica implements AutoCloseable {
     MeterRegistry meters;
     String acceptedCode;
     boolean acceptsFindings;
+    Function<ServiceHost, ? extends Executable> earlierCode;
     private ReplicaDirectory directory;
 
     private Builder(
@@ -234,6 +236,28 @@ public final class ServiceReplica implements AutoCloseable {
     public Builder acceptChangedResults(String code) {
       acceptedCode = Objects.requireNonNull(code, "code");
       return this;
+    }
+
+    /**
+     * The code that ran last, for a replica that is {@linkplain #hosting hosting}. If the code has
+     * changed, it must read each {@linkplain StoredValues stored value} as this one does. Without
+     * this, it must give back the stored bytes, which says nothing about fields that they lack.
+     */
+    public Builder earlierCode(Function<ServiceHost, ? extends Executable> factory) {
+      earlierCode = Objects.requireNonNull(factory, "factory");
+      return this;
+    }
+
+    /** Null if that code is not known, or cannot run any more. */
+    StoredValues earlierValues() {
+      try {
+        return earlierCode == null || hosts.isEmpty()
+            ? null
+            : ValueCheck.of(earlierCode.apply(hosts.get(1)));
+      } catch (RuntimeException | LinkageError e) {
+        LOG.warn("replica {}: its earlier code cannot run: {}", settings.id(), e.toString());
+        return null;
+      }
     }
 
     /**

@@ -85,10 +85,14 @@ final class ServiceVersions {
     return checkpoint == null ? first : CheckpointViews.last(checkpoint.head(), first);
   }
 
-  /** Why this code cannot continue from what a start has found, if it cannot. */
-  Optional<String> refusal(int self, ClusterConfig cluster, StartState found) throws IOException {
-    int first = viewOf(found.checkpoint(), cluster.view()).serviceVersion();
-    int newest = first;
+  /**
+   * Why this code cannot continue from what a start has found, if it cannot.
+   *
+   * @param start the versions of the checkpoint
+   */
+  Optional<String> refusal(int self, ClusterConfig cluster, StartState found, VersionsQuery start) {
+    int first = start.inForce();
+    int newest = start.ofView();
     for (Domains.Restored restore : cluster.restored()) {
       newest = Math.max(newest, restore.view() == null ? 1 : restore.view().serviceVersion());
     }
@@ -97,6 +101,7 @@ final class ServiceVersions {
         newest = Math.max(newest, certified.view().view().serviceVersion());
       }
     }
+    newest = needed(newest, start);
     boolean isFounder = found.kind() == StartState.Kind.FRESH && cluster.view().contains(self);
     if (newest > range.newest() || (isFounder && newest < range.oldest())) {
       return Optional.of(lacks(newest));
@@ -107,9 +112,14 @@ final class ServiceVersions {
         : Optional.of(lacks(first));
   }
 
+  /** Nobody needs the version of a switch that has failed. */
+  private static int needed(int ofView, VersionsQuery now) {
+    return ofView == now.ofView() ? now.inForce() : ofView;
+  }
+
   /** Stops the replica if the group has gone beyond this code. Any thread. */
-  void requireKnown(View view) {
-    if (view.serviceVersion() > range.newest()) {
+  void requireKnown(View view, VersionsQuery now) {
+    if (needed(view.serviceVersion(), now) > range.newest()) {
       onFatal.accept(lacks(view.serviceVersion()));
     }
   }
@@ -131,8 +141,8 @@ final class ServiceVersions {
     VersionsQuery before = versions.get();
     int to = batch.serviceVersion();
     int done = before.inForce();
-    if (!range.contains(done) || !range.contains(to)) {
-      stopIf(verified, lacks(range.contains(to) ? done : to));
+    if (!range.contains(done) || !range.contains(needed(to, before))) {
+      stopIf(verified, lacks(range.contains(needed(to, before)) ? done : to));
       done = to;
     } else if (to == before.ofView()) {
       return done;

@@ -108,9 +108,10 @@ final class ServiceWatch {
   void startFrom(
       ServiceReplica.Builder given, StartState found, Replica core, ScheduledExecutorService loop)
       throws IOException {
+    executor.startIn(versions, ServiceVersions.viewOf(found.checkpoint(), given.cluster.view()));
     Optional<String> refusal =
         versions
-            .refusal(given.settings.id(), given.cluster, found)
+            .refusal(given.settings.id(), given.cluster, found, inForce().get())
             .or(() -> findings.refusal(past(given, found)));
     if (refusal.isPresent()) {
       throw new IOException(refusal.get());
@@ -119,7 +120,6 @@ final class ServiceWatch {
     if (isUpgraded) {
       core.onUpgraded();
     }
-    executor.startIn(versions, ServiceVersions.viewOf(found.checkpoint(), given.cluster.view()));
     divergence.begin(core, found.checkpoint() == null ? 0 : found.checkpoint().instance(), loop);
   }
 
@@ -140,14 +140,15 @@ final class ServiceWatch {
    *
    * @throws IOException if it is new, and reads a stored value otherwise
    */
-  void onReplayed() throws IOException {
+  void onReplayed(ServiceReplica.Builder given) throws IOException {
     EffectCheck ofNewCode = check.filter(EffectCheck::isNewCode).orElse(null);
     if (ofNewCode == null) {
       return;
     }
     if (stored != null && values != null && !ofNewCode.acceptsChanges()) {
       Optional<String> fault =
-          new ValueCheck(values, null, inForce().get().inForce()).run(stored.store());
+          new ValueCheck(values, given.earlierValues(), inForce().get().inForce())
+              .run(stored.store());
       if (fault.isPresent()) {
         throw new IOException(fault.get() + ". " + ofNewCode.howToAccept());
       }

@@ -1,6 +1,5 @@
 package dev.lockstep.replica;
 
-
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.SortedStore;
 import dev.lockstep.api.StoredValues;
@@ -57,6 +56,8 @@ final class ValueCheck {
     byte[] before;
     try {
       before = earlier == null ? null : earlier.reread(key, value, version);
+    } catch (LinkageError incomplete) {
+      before = null;
     } catch (RuntimeException | AssertionError unreadable) {
       return null; // new code may be the remedy
     }

@@ -212,7 +212,9 @@ public record ChosenService(ServiceRecord named, boolean isChange, boolean accep
               + service
               + "'; services are "
               + String.join(", ", Services.names())
-              + ", and your own class needs --classpath",
+              + (named.classpath().isEmpty()
+                  ? ", and your own class needs --classpath"
+                  : ", and --classpath has no such class"),
           e);
     } catch (LinkageError e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();

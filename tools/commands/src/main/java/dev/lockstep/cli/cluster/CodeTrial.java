@@ -78,6 +78,7 @@ public final class CodeTrial {
       PrintWriter out)
       throws IOException, InterruptedException {
     GroupExtension extension = Applications.extension(history.cluster());
+    KeptCode.in(history.data()).ifPresent(history::earlierReader);
     if (chosen.acceptsFindings()) {
       history.acceptFindings();
     }

@@ -1,6 +1,7 @@
 package dev.lockstep.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReservedParameters;
@@ -37,7 +38,7 @@ final class FirstVersion {
     } else if (founders.size() == directory.view().size()) {
       try (GroupSession group = new GroupSession(directory, line -> {}, timeout)) {
         group.change(change -> change.withServiceVersion(version));
-        SwitchOutcome.require(group);
+        requireMigrated(group);
         out.println("The service runs version " + version + ", the newest of its code.");
         out.flush();
         return;
@@ -52,5 +53,13 @@ final class FirstVersion {
             + obstacle
             + ". Before clients call it, run 'lockstep view upgrade-service DIR'.");
     out.flush();
+  }
+
+  private static void requireMigrated(GroupSession group) throws InterruptedException {
+    try {
+      SwitchOutcome.require(group);
+    } catch (GroupException e) {
+      throw new CommandFailure("the replicas are running, but " + e.getMessage());
+    }
   }
 }

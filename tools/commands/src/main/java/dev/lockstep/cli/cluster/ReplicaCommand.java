@@ -118,13 +118,16 @@ public final class ReplicaCommand implements Callable<Integer> {
       builder.acceptFindings();
     }
     Path data = opened.settings().data().orElseThrow(); // replica.yaml always names one
+    KeptCode.in(data).ifPresent(builder::earlierCode);
     Optional<ServiceRecord> before = ServiceRecord.read(data);
-    if (before.equals(Optional.of(chosen.named())) || ReplicaLog.isInUse(data)) {
+    if (ReplicaLog.isInUse(data)) {
       return builder.start();
+    } else if (before.equals(Optional.of(chosen.named()))) {
+      return startAndKeep(builder, chosen, data);
     }
     chosen.named().write(data);
     try {
-      return builder.start();
+      return startAndKeep(builder, chosen, data);
     } catch (IOException | RuntimeException e) {
       if (before.isPresent()) {
         before.get().write(data);
@@ -132,6 +135,15 @@ public final class ReplicaCommand implements Callable<Integer> {
         Files.deleteIfExists(data.resolve(ServiceRecord.FILE));
       }
       throw e;
+    }
+  }
+
+  private static ServiceReplica startAndKeep(
+      ServiceReplica.Builder builder, ChosenService chosen, Path data) throws IOException {
+    try (KeptCode code = KeptCode.prepare(data, chosen)) {
+      ServiceReplica replica = builder.start();
+      code.commit();
+      return replica;
     }
   }
 
