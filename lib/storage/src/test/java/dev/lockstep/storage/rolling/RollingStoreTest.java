@@ -126,6 +126,20 @@ class RollingStoreTest {
   }
 
   @Test
+  void aMarkThatClosesByItselfChangesNoBytes() throws IOException {
+    try (RollingStore.Mark mark = first.store.mark()) {
+      mark.closeAfter(3 * Changes.fullWeight(PIECE));
+      write(first, 1, 2, 100);
+      assertThat(mark.isOpen()).isTrue();
+      write(first, 2, 2000, 100);
+      assertThat(mark.isOpen()).isFalse();
+      write(second, 1, 2, 100);
+      write(second, 2, 2000, 100);
+      assertThat(first.checkpoint()).isEqualTo(second.checkpoint());
+    }
+  }
+
+  @Test
   void writesOfAConstructorReachTheSegments() throws IOException {
     RollingStore early = new RollingStore(PIECE);
     for (int i = 0; i < 100; i++) {
