@@ -30,7 +30,7 @@
     </dependency>
     <dependency>
       <groupId>dev.lockstep</groupId>
-      <artifactId>lockstep-storage</artifactId>
+      <artifactId>lockstep-replica</artifactId>
     </dependency>
   </dependencies>
 </project>

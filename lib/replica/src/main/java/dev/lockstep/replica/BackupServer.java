@@ -2,15 +2,19 @@ package dev.lockstep.replica;
 
 import dev.lockstep.storage.BackupRequest;
 import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.storage.Environment;
 import dev.lockstep.storage.Vouchers;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 
 /** Answers the backups that ask a running replica for a vouched checkpoint. One thread. */
 @NullMarked
-record BackupServer(Path data, CheckpointStore store, Vouching vouching, CoreAccess core) {
+record BackupServer(
+    Path data, CheckpointStore store, Vouching vouching, CoreAccess core, Environment environment) {
   /** A request that old belongs to a backup that was killed. */
   private static final Duration ABANDONED = Duration.ofDays(7);
 
@@ -19,8 +23,7 @@ record BackupServer(Path data, CheckpointStore store, Vouching vouching, CoreAcc
       if (request.answer().stage() == BackupRequest.Stage.ASKED) {
         request.tell(new BackupRequest.Answer(BackupRequest.Stage.WORKING, ""));
         request.tell(vouching.run(store.instances().stream().findFirst().orElse(0L)));
-      } else if (request.file().toFile().lastModified()
-          < System.currentTimeMillis() - ABANDONED.toMillis()) {
+      } else if (isAbandoned(request)) {
         request.close();
       }
       Vouchers.read(data)
@@ -28,6 +31,15 @@ record BackupServer(Path data, CheckpointStore store, Vouching vouching, CoreAcc
               vouched ->
                   core.protocol()
                       .post(replica -> replica.extraCheckpoints().pin(vouched.instance())));
+    }
+  }
+
+  private boolean isAbandoned(BackupRequest request) throws IOException {
+    try {
+      return Files.getLastModifiedTime(request.file()).toMillis()
+          < environment.wallMicros() / 1000 - ABANDONED.toMillis();
+    } catch (NoSuchFileException closedMeanwhile) {
+      return false;
     }
   }
 }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -40,7 +41,8 @@ final class BatchExecution {
   private final ThrownCommands thrown;
   private final CommandMarker marker;
   private final Latencies times;
-  private final long beganAt = System.nanoTime();
+  private final LongSupplier clock;
+  private final long beganAt;
 
   /** Class names of what the commands of the current request threw, by their index in it. */
   private final Map<Integer, String> threw = new HashMap<>();
@@ -84,7 +86,10 @@ final class BatchExecution {
       BiConsumer<MessageContext, Throwable> onException,
       ThrownCommands thrown,
       CommandMarker marker,
-      Latencies times) {
+      Latencies times,
+      LongSupplier clock) {
+    this.clock = clock;
+    beganAt = clock.getAsLong();
     this.times = times;
     this.marker = marker;
     this.thrown = thrown;
@@ -113,7 +118,7 @@ final class BatchExecution {
   /** Does all that is left. */
   Executed finish() {
     advance(Long.MAX_VALUE);
-    times.onExecuted(System.nanoTime() - beganAt);
+    times.onExecuted(clock.getAsLong() - beganAt);
     return new Executed(batch.instance(), results, outbox.pushes());
   }
 

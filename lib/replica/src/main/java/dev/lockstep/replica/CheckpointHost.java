@@ -7,11 +7,11 @@ import dev.lockstep.protocol.port.CheckpointStorage;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
 import dev.lockstep.storage.CheckpointManifest;
 import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.storage.Environment;
 import dev.lockstep.storage.rolling.Index;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -51,7 +51,7 @@ final class CheckpointHost {
   private Index index;
 
   /**
-   * @param threads makes the checkpoint thread
+   * @param environment makes the checkpoint thread
    * @param reader runs what reads for others, one at a time
    * @param readBack judges the checkpoints that are taken
    * @param protocol the protocol loop, on which the events are told
@@ -61,7 +61,7 @@ final class CheckpointHost {
       int self,
       CheckpointStore store,
       ReplicaCounters counters,
-      ThreadFactory threads,
+      Environment environment,
       Executor reader,
       Executor protocol,
       CheckpointEvents events,
@@ -74,7 +74,7 @@ final class CheckpointHost {
     this.events = events;
     this.readBack = readBack;
     this.onFatal = onFatal;
-    thread = new CheckpointThread(self, threads, onFatal);
+    thread = new CheckpointThread(self, environment, onFatal);
     pieces = new PieceReader(self, store, counters);
     foreign = new ForeignCheckpoint(self, store, thread, counters, protocol, events, onFatal);
   }
@@ -126,7 +126,7 @@ final class CheckpointHost {
     if (!provisional) {
       dropImages(each -> each < instance);
     }
-    Manifest manifest = CheckpointHead.manifestOfOwn(checkpoint, CheckpointManifest.PIECE_BYTES);
+    Manifest manifest = CheckpointHead.manifestOfOwn(checkpoint, store.pieceSize());
     protocol.execute(
         () -> {
           if (provisional ? own.get(instance) == taking : own.remove(instance, taking)) {

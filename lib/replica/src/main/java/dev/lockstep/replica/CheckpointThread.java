@@ -1,9 +1,10 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.storage.Environment;
+import dev.lockstep.storage.TaskQueue;
 import java.io.IOException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -20,32 +21,48 @@ final class CheckpointThread {
   }
 
   private final int self;
-  private final ExecutorService executor;
+  private final Environment environment;
+  private final TaskQueue executor;
   private final Consumer<String> onFatal;
   private volatile boolean ending;
+  private volatile CompletableFuture<Void> ended;
 
   /**
    * @param onFatal stops the replica; any thread
    */
-  CheckpointThread(int self, ThreadFactory threads, Consumer<String> onFatal) {
+  CheckpointThread(int self, Environment environment, Consumer<String> onFatal) {
     this.self = self;
     this.onFatal = onFatal;
-    executor = Executors.newSingleThreadExecutor(threads);
+    this.environment = environment;
+    executor = environment.queue("checkpoint");
   }
 
   /**
    * @param what it is, as the beginning of a sentence that says it failed
    */
   void later(String what, Task task) {
-    executor.execute(
-        () -> {
-          try {
-            task.run();
-          } catch (Throwable e) {
-            LOG.error("replica {}: {} failed", self, what, e);
-            onFatal.accept(what + " failed: " + e);
-          }
-        });
+    if (ended != null) {
+      throw new RejectedExecutionException(what + " comes after the end");
+    }
+    executor.execute(() -> run(what, task));
+  }
+
+  /** On the thread itself, to look again for something. The task is dropped at the end. */
+  void after(long nanos, String what, Task task) {
+    executor.schedule(() -> run(what, task), nanos);
+  }
+
+  private void run(String what, Task task) {
+    try {
+      task.run();
+    } catch (Throwable e) {
+      LOG.error("replica {}: {} failed", self, what, e);
+      onFatal.accept(what + " failed: " + e);
+    }
+  }
+
+  Environment environment() {
+    return environment;
   }
 
   /** Whether what is not written yet need not be. */
@@ -57,12 +74,12 @@ final class CheckpointThread {
   void end(Task last) throws InterruptedException {
     ending = true;
     later("closing", last);
-    executor.shutdown();
-    executor.awaitTermination(END_SECONDS, TimeUnit.SECONDS);
+    ended = executor.end();
+    environment.await(ended, TimeUnit.SECONDS.toNanos(END_SECONDS));
   }
 
   /** Whether it is gone, so that nothing is written any more. */
   boolean hasEnded() {
-    return executor.isTerminated();
+    return ended != null && ended.isDone();
   }
 }

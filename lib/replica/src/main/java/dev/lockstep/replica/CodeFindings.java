@@ -2,6 +2,8 @@ package dev.lockstep.replica;
 
 import dev.lockstep.gate.Finding;
 import dev.lockstep.gate.ServiceGate;
+import dev.lockstep.storage.Environment;
+import dev.lockstep.storage.TaskQueue;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,35 +31,35 @@ final class CodeFindings {
     UNKNOWN
   }
 
-  private final ServiceReplica.Builder given;
+  private final ReplicaSetup given;
   private volatile List<String> warnings = List.of();
 
-  CodeFindings(ServiceReplica.Builder given) {
+  CodeFindings(ReplicaSetup given) {
     this.given = given;
   }
 
   /** Why the code must not start, if it must not. */
   Optional<String> refusal(Past past) {
-    if (past == Past.RAN_HERE || given.acceptsFindings) {
+    if (past == Past.RAN_HERE || given.acceptsFindings()) {
       return Optional.empty();
     }
-    List<Finding> findings = ServiceGate.check(given.service);
+    List<Finding> findings = ServiceGate.check(given.service());
     return ServiceGate.refusal(
         findings.stream().filter(each -> past == Past.NEW || each.isMissingCode()).toList());
   }
 
   /** Collects the warnings on a thread of its own, because a restart should not wait for them. */
-  void begin() {
+  void begin(Environment environment) {
     if (!ServiceGate.isBuiltIn(given.innermost().getClass())) {
-      Thread thread = new Thread(this::warn, "lockstep-gate-" + given.settings.id());
-      thread.setDaemon(true);
-      thread.start();
+      TaskQueue thread = environment.queue("gate");
+      thread.execute(this::warn);
+      thread.end();
     }
   }
 
   private void warn() {
-    List<String> all = ServiceGate.check(given.service).stream().map(Finding::text).toList();
-    all.forEach(text -> LOG.warn("replica {}: {}", given.settings.id(), text));
+    List<String> all = ServiceGate.check(given.service()).stream().map(Finding::text).toList();
+    all.forEach(text -> LOG.warn("replica {}: {}", given.self(), text));
     warnings =
         all.size() <= MOST_WARNINGS
             ? all

@@ -29,33 +29,27 @@ final class DiskLog implements VoteLog {
   private long appended;
 
   DiskLog(
-      int self,
       Path directory,
-      Durability durability,
-      ClusterConfig cluster,
+      LogConfig config,
+      int window,
       LogListener listener,
       DecisionSource repairsOrNull)
       throws IOException {
-    this.self = self;
-    window = cluster.view().window();
+    self = config.replica();
+    this.window = window;
     effects = EffectFiles.open(directory);
+    log = ReplicaLog.open(directory, config, listener, repairsOrNull);
+  }
+
+  static LogConfig config(int self, Durability durability, ClusterConfig cluster) {
     LogMode mode =
         switch (durability) {
           case DURABLE -> LogMode.DURABLE;
           case MEMORY -> LogMode.MEMORY;
           case ASYNC -> LogMode.ASYNC;
         };
-    log =
-        ReplicaLog.open(
-            directory,
-            LogConfig.of(
-                cluster.clusterDigest(),
-                cluster.storageDigest(),
-                self,
-                mode,
-                cluster.view().codecLimits()),
-            listener,
-            repairsOrNull);
+    return LogConfig.of(
+        cluster.clusterDigest(), cluster.storageDigest(), self, mode, cluster.view().codecLimits());
   }
 
   LogUpkeep upkeep() {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.VaryingReplies;
 import dev.lockstep.api.VersionedService;
-import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.protocol.port.Divergence;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.replica.delivery.RecentEffects;
@@ -16,6 +15,7 @@ import dev.lockstep.storage.DivergenceMarks;
 import dev.lockstep.storage.EffectDigest;
 import dev.lockstep.storage.EffectFiles;
 import dev.lockstep.storage.EffectRecord;
+import dev.lockstep.storage.TaskQueue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +26,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,9 +72,9 @@ final class DivergenceWatch {
   private volatile boolean isStrict;
 
   /** Reads what an earlier process found. */
-  DivergenceWatch(ReplicaSettings settings, Executable service) throws IOException {
-    self = settings.id();
-    data = settings.data();
+  DivergenceWatch(int self, Optional<Path> data, Executable service) throws IOException {
+    this.self = self;
+    this.data = data;
     Divergence stored = data.isEmpty() ? Divergence.NONE : DivergenceMarks.read(data.get());
     if (service instanceof VaryingReplies && stored.replies() > 0) {
       stored = new Divergence(0, stored.state());
@@ -98,7 +96,7 @@ final class DivergenceWatch {
    * Before the core's first event. The instances up to the checkpoint are not executed again, but
    * peers may still ask for them.
    */
-  void begin(Replica core, long checkpoint, ScheduledExecutorService loop) throws IOException {
+  void begin(Replica core, long checkpoint, TaskQueue loop) throws IOException {
     if (data.isPresent()) {
       try (EffectFiles files = EffectFiles.readOnly(data.get())) {
         Deque<EffectDigest> earlier = new ArrayDeque<>();
@@ -112,7 +110,8 @@ final class DivergenceWatch {
         executed.addAll(earlier);
       }
     }
-    loop.scheduleWithFixedDelay(() -> look(core), 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    loop.execute(() -> look(core));
+    loop.repeat(() -> look(core), LOOK_MILLIS);
   }
 
   /** On the executing thread. */

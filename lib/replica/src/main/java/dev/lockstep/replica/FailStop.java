@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * ProtocolLoop}). What else there is to do, and what others do when they hear of it, runs on a
  * thread that waits for this from the start: there may be no memory for a new one. Any thread.
  */
-final class FailStop {
+final class FailStop implements StopSwitch {
   private static final Logger LOG = LoggerFactory.getLogger(FailStop.class);
   static final String CLOSED = "closed";
 
@@ -54,12 +54,9 @@ final class FailStop {
   }
 
   /** Why it stopped, or null. */
-  String reasonOrNull() {
+  @Override
+  public String reasonOrNull() {
     return reason.get();
-  }
-
-  boolean hasStopped() {
-    return reason.get() != null;
   }
 
   /** Completes with the reason when it has stopped, on a thread that may wait for anything. */
@@ -68,7 +65,8 @@ final class FailStop {
   }
 
   /** The replica must not go on. Only the first reason counts. */
-  void stop(String why) {
+  @Override
+  public void stop(String why) {
     if (reason.compareAndSet(null, why)) {
       ended.countDown();
       LOG.error("replica {} stops: {}", self, why);
@@ -76,7 +74,8 @@ final class FailStop {
   }
 
   /** Something was thrown that nobody answers for. */
-  void failed(Throwable e) {
+  @Override
+  public void failed(Throwable e) {
     if (hasStopped()) {
       return;
     }

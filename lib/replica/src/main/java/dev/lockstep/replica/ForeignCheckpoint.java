@@ -76,7 +76,8 @@ final class ForeignCheckpoint {
                   checkpoint.instance(),
                   checkpoint.head(),
                   checkpoint.contentBytes(),
-                  checkpoint.pieces());
+                  checkpoint.pieces(),
+                  store.pieceSize());
           // A shared piece may have turned out to be damaged since the last attempt.
           if (receiver == null || store.isSharing() || !receiver.manifest().equals(manifest)) {
             close();
@@ -209,7 +210,8 @@ final class ForeignCheckpoint {
 
   /** False if it is not a state of the service, or damaged. */
   private boolean restore(CheckpointReader checkpoint, Restoring service) throws IOException {
-    CheckpointContent content = new CheckpointContent(StepLog.content(checkpoint, LOG));
+    CheckpointContent content =
+        new CheckpointContent(StepLog.content(checkpoint, LOG, thread.environment()::nanoTime));
     long at = checkpoint.manifest().instance();
     try {
       service.from(content);

@@ -2,7 +2,6 @@ package dev.lockstep.replica;
 
 import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.KeyedCommand;
-import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.FullDisk;
 import dev.lockstep.protocol.message.Message;
@@ -49,12 +48,12 @@ final class FreeSpace {
     this.measure = measure;
   }
 
-  static FreeSpace of(ReplicaSettings settings, Object service) {
-    Optional<Path> data = settings.data();
+  static FreeSpace of(ReplicaSetup given) {
+    Optional<Path> data = given.data();
     return new FreeSpace(
-        settings.id(),
+        given.self(),
         () -> data.isEmpty() ? Long.MAX_VALUE : Files.getFileStore(data.get()).getUsableSpace(),
-        service instanceof DiskReserve own ? own : command -> false);
+        given.service() instanceof DiskReserve own ? own : command -> false);
   }
 
   /** The answer to a request for which there is no room, or null. Any thread. */

@@ -5,17 +5,12 @@ import dev.lockstep.config.Contacts;
 import dev.lockstep.network.Endpoint;
 import dev.lockstep.network.PeerLinks;
 import dev.lockstep.network.wire.WireVersions;
-import dev.lockstep.protocol.port.StartState;
-import dev.lockstep.protocol.record.Record;
-import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /** Keeps connections with those with whom the core wants to talk. On the protocol loop. */
 final class GroupContacts {
@@ -23,7 +18,7 @@ final class GroupContacts {
   private final Contacts contacts;
   private final PeerLinks links;
   private final CompletableFuture<Void> retired = new CompletableFuture<>();
-  private final Consumer<List<Record>> keeper;
+
   private List<Integer> wanted;
 
   /** The newest view that the core has told of. */
@@ -32,13 +27,7 @@ final class GroupContacts {
   /** Replicas that were gone before the last restore. They belong to another generation. */
   private final Set<Integer> forgotten = new HashSet<>();
 
-  GroupContacts(
-      int self,
-      ClusterConfig cluster,
-      Contacts contacts,
-      PeerLinks links,
-      Consumer<List<Record>> keeper) {
-    this.keeper = keeper;
+  GroupContacts(int self, ClusterConfig cluster, Contacts contacts, PeerLinks links) {
     newest = cluster.view();
     this.self = self;
     this.contacts = contacts;
@@ -79,15 +68,6 @@ final class GroupContacts {
     }
   }
 
-  View newest() {
-    return newest;
-  }
-
-  /** Passes the certified views among these records on to whoever stores them. */
-  void keep(List<Record> records) {
-    keeper.accept(records);
-  }
-
   private void admitPeersOf(View view) {
     if (view.rulesVersion() >= RulesVersion.FOURTH) {
       links.require(WireVersions.FOURTH_RULES);
@@ -121,16 +101,5 @@ final class GroupContacts {
   /** Completes when this replica was removed, and nobody needs it any more. Any thread. */
   CompletableFuture<Void> retired() {
     return retired;
-  }
-
-  /** Who has no views of its own yet starts from what whoever set it up says. */
-  static StartState trusting(StartState found, List<CertifiedView> views) {
-    if (views.isEmpty() || found.kind() == StartState.Kind.INTACT) {
-      return found;
-    }
-    List<Record> records = new ArrayList<>();
-    views.forEach(view -> records.add(new Record.Certified(view)));
-    records.addAll(found.records());
-    return found.with(records);
   }
 }

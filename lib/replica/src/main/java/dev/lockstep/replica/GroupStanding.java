@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 record GroupStanding(
-    int self, ClusterConfig cluster, View view, Voters voters, boolean needsRestore) {
+    int self, @Nullable String misplaced, View view, Voters voters, boolean needsRestore) {
   /** Whether the other members that kept their votes are a quorum, which recovery needs. */
   static boolean canRecover(int self, View view, List<Integer> alsoLost) {
     VoteSet kept = new QuorumSystem(view, QuorumRule.STANDARD).none();
@@ -86,7 +86,7 @@ record GroupStanding(
   }
 
   /** A sentence if the replica listens at other ports than those at which the group looks. */
-  private @Nullable String misplaced() {
+  static @Nullable String misplaced(int self, ClusterConfig cluster, View view) {
     View.Member own = view.anyOrNull(self);
     if (own == null) {
       return null;

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -43,11 +44,18 @@ final class Health {
   private final Streak unsynced = new Streak();
   private final Streak probing = new Streak();
   private final Streak unexecuted = new Streak();
-  private final Lag lag = new Lag(System::nanoTime);
+  private final Lag lag;
   private final TransferAttempts attempts = new TransferAttempts();
   private final Set<Code> logged = new TreeSet<>();
 
-  Health(int self, MemberWatch members, VoteLog log, DiskProbe probe, ServiceWatch service) {
+  Health(
+      int self,
+      MemberWatch members,
+      VoteLog log,
+      DiskProbe probe,
+      ServiceWatch service,
+      LongSupplier clock) {
+    lag = new Lag(clock);
     this.self = self;
     this.members = members;
     this.log = log;

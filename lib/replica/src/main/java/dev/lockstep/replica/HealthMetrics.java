@@ -3,6 +3,7 @@ package dev.lockstep.replica;
 import dev.lockstep.replica.Condition.Code;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +15,11 @@ final class HealthMetrics {
   private record Look(ReplicaStatus status, int spare, long endedAt) {}
 
   private final StatusReport report;
+  private final LongSupplier clock;
   private @Nullable Look last;
 
-  HealthMetrics(StatusReport report) {
+  HealthMetrics(StatusReport report, LongSupplier clock) {
+    this.clock = clock;
     this.report = report;
   }
 
@@ -42,11 +45,11 @@ final class HealthMetrics {
   }
 
   private synchronized Look look() {
-    if (last == null || System.nanoTime() - last.endedAt > SHARED_NANOS) {
+    if (last == null || clock.getAsLong() - last.endedAt > SHARED_NANOS) {
       ReplicaStatus status = report.ask();
       int spare =
           status.isLive() ? report.group().voters().spare(Health.counts(status.conditions())) : -1;
-      last = new Look(status, spare, System.nanoTime());
+      last = new Look(status, spare, clock.getAsLong());
     }
     return last;
   }

@@ -1,10 +1,12 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.storage.Environment;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,12 +24,11 @@ final class LogReplay {
 
   private final int self;
   private final VoteLog log;
-  private final FailStop failStop;
+  private final StopSwitch failStop;
+  private final Environment environment;
 
-  /** A permit for each instance that was executed. */
-  private final Semaphore executed = new Semaphore(0);
-
-  LogReplay(int self, VoteLog log, FailStop failStop) {
+  LogReplay(int self, VoteLog log, StopSwitch failStop, Environment environment) {
+    this.environment = environment;
     this.self = self;
     this.log = log;
     this.failStop = failStop;
@@ -45,6 +46,7 @@ final class LogReplay {
     long last = log.readableUpTo(covered);
     StepLog replayed =
         new StepLog(
+            environment::nanoTime,
             done ->
                 LOG.info(
                     "replica {} instance {}: replaying its log up to {}, {} of {} decisions",
@@ -53,17 +55,22 @@ final class LogReplay {
                     last,
                     done,
                     last - covered));
-    int underWay = 0;
-    for (long next = covered + 1; next <= last; next += underWay) {
+    CompletableFuture<Void> underWay = CompletableFuture.completedFuture(null);
+    for (long next = covered + 1; next <= last; ) {
       List<Record.Decided> part = readPart(log, next, last);
       await(underWay);
+      CompletableFuture<Void> executed = new CompletableFuture<>();
+      AtomicInteger left = new AtomicInteger(part.size());
       core.accept(
           part,
           () -> {
             replayed.add(1);
-            executed.release();
+            if (left.decrementAndGet() == 0) {
+              executed.complete(null);
+            }
           });
-      underWay = part.size();
+      underWay = executed;
+      next += part.size();
     }
     await(underWay);
   }
@@ -79,8 +86,8 @@ final class LogReplay {
     return part;
   }
 
-  private void await(int instances) throws IOException, InterruptedException {
-    while (!executed.tryAcquire(instances, LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+  private void await(CompletableFuture<Void> executed) throws IOException, InterruptedException {
+    while (!environment.await(executed, TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS))) {
       if (failStop.hasStopped()) {
         throw new IOException("its log cannot be replayed: " + failStop.reasonOrNull());
       }

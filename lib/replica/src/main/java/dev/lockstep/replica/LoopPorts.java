@@ -1,15 +1,10 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.network.PeerLinks;
-import dev.lockstep.network.wire.DirectQuery;
-import dev.lockstep.network.wire.WireVersions;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.ClientId;
-import dev.lockstep.protocol.message.Codec;
-import dev.lockstep.protocol.message.FetchEffects;
 import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
@@ -44,9 +39,7 @@ final class LoopPorts implements Actions {
 
   private final int self;
   private final ProtocolLoop protocol;
-  private final PeerLinks peers;
-  private final GroupContacts contacts;
-  private final ClientRoutes clients;
+  private final Links links;
   private final ServiceExecutor executor;
   private final boolean canRunAhead;
   private final Signer signer;
@@ -65,6 +58,9 @@ final class LoopPorts implements Actions {
   /** The ticket of the last decision that the log was given, or 0. */
   private long lastDecided;
 
+  /** The newest view that the core has told of, or null. */
+  private View newest;
+
   /** ACCEPTs that were signed or checked, of which the core was not told yet. */
   private final ArrayDeque<Consumer<Replica>> answers = new ArrayDeque<>();
 
@@ -77,9 +73,7 @@ final class LoopPorts implements Actions {
   LoopPorts(
       int self,
       ProtocolLoop protocol,
-      PeerLinks peers,
-      GroupContacts contacts,
-      ClientRoutes clients,
+      Links links,
       ServiceExecutor executor,
       boolean canRunAhead,
       Signer signer,
@@ -91,9 +85,7 @@ final class LoopPorts implements Actions {
       ReplicaCounters counters) {
     this.self = self;
     this.protocol = protocol;
-    this.peers = peers;
-    this.contacts = contacts;
-    this.clients = clients;
+    this.links = links;
     this.executor = executor;
     this.canRunAhead = canRunAhead;
     this.signer = signer;
@@ -103,6 +95,10 @@ final class LoopPorts implements Actions {
     this.checkpoints = checkpoints;
     this.reader = reader;
     this.counters = counters;
+  }
+
+  View newestView() {
+    return newest == null ? protocol.view() : newest;
   }
 
   /** Hands the records over. Returns the highest ticket that is durable now, 0 if none is. */
@@ -116,41 +112,26 @@ final class LoopPorts implements Actions {
       signatures.submit(toCheck);
       toCheck = new ArrayList<>();
     }
-    peers.flush();
-    clients.flush();
+    links.flush();
     if (!toExecute.isEmpty()) {
       executor.submit(toExecute); // last, since it may execute them here
       toExecute = new ArrayList<>();
     }
   }
 
-  /** See {@link PeerLinks#setRead}. */
-  void setRead(int peer, boolean read) {
-    peers.setRead(peer, read);
-  }
-
   @Override
   public void send(int to, Message.ReplicaMessage message) {
-    // An earlier release would count it as a malformed message.
-    if (!(message instanceof FetchEffects) || peers.speaks(to, WireVersions.THIRD_RULES)) {
-      peers.send(to, Codec.encode(message));
-    }
+    links.send(to, message);
   }
 
   @Override
   public void broadcast(Iterable<Integer> to, Message.ReplicaMessage message) {
-    byte[] bytes = Codec.encode(message);
-    for (int other : to) {
-      peers.send(other, bytes);
-    }
+    links.broadcast(to, message);
   }
 
   @Override
   public void reply(ClientId client, Message.ToClient message) {
-    if (DirectQueryServer.isPeer(client) && DirectQuery.isAnswer(message)) {
-      peers.send((int) client.low(), Codec.encode(message));
-      return;
-    }
+
     if (message instanceof LeasedReply leased
         && executor.thrown().noticeOf(client, leased.reply().requestDigest()) != null) {
       reply(client, leased.reply()); // only a quorum of replies reports an exception
@@ -164,12 +145,12 @@ final class LoopPorts implements Actions {
         message instanceof Message.Reply reply && reply.outcome() == Outcome.EXECUTED
             ? executor.thrown().noticeOf(client, reply.requestDigest())
             : null;
-    clients.reply(client, message, notice);
+    links.reply(client, message, notice);
   }
 
   @Override
   public void replyToAll(Message.ToClient message) {
-    clients.replyToAll(message);
+    links.replyToAll(message);
   }
 
   @Override
@@ -178,7 +159,7 @@ final class LoopPorts implements Actions {
     if (record instanceof Record.Decided) {
       lastDecided = ticket;
     } else if (record instanceof Record.Certified) {
-      contacts.keep(List.of(record));
+      links.keep(List.of(record));
     }
   }
 
@@ -355,13 +336,14 @@ final class LoopPorts implements Actions {
         view.learners().stream().map(View.Member::replica).toList(),
         view.faults());
     counters.onView(view.everybody().map(View.Member::replica).collect(Collectors.toSet()));
-    contacts.follow(view, protocol.runningOrNull().peers());
+    newest = view;
+    links.follow(view, protocol.runningOrNull().peers());
   }
 
   @Override
   public void retired() {
     LOG.info("replica {}: it was removed from the group, and is no longer needed", self);
-    contacts.retired().completeAsync(() -> null);
+    links.retired();
   }
 
   @Override

@@ -3,8 +3,6 @@ package dev.lockstep.replica;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Snapshot;
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +26,8 @@ final class MigrationUndo implements ServiceVersions.Undo {
 
   @Override
   public Snapshot snapshot() {
-    while (checkpoint != null && checkpoint.usesSnapshot()) {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CommandWatch.LOOK_MILLIS));
+    if (checkpoint != null) {
+      checkpoint.awaitClosedSnapshot();
     }
     Snapshot earlier = state.snapshot();
     if (earlier instanceof StoredState.Marked marked) {

@@ -16,14 +16,13 @@ import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.CommandMarker;
 import dev.lockstep.storage.EffectRecord;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import dev.lockstep.storage.Environment;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -46,6 +45,7 @@ final class OfflineReplica {
   }
 
   private final ServiceReplica.Builder given;
+  private final ReplicaSetup setup;
   private final int self;
   private final long divergedAt;
   private final CommandMarker marker = CommandMarker.inMemory();
@@ -59,6 +59,7 @@ final class OfflineReplica {
   OfflineReplica(ServiceReplica.Builder given, long divergedAt) {
     this.divergedAt = divergedAt;
     this.given = given;
+    setup = new BuilderSetup(given);
     self = given.settings.id();
   }
 
@@ -99,7 +100,9 @@ final class OfflineReplica {
   void run(long last, Ending ending, LongConsumer progress)
       throws IOException, InterruptedException {
     try (DiskLog log =
-        (DiskLog) ReplicaStorage.log(given, null, ticket -> {}, nanos -> {}, failure::complete)) {
+        (DiskLog)
+            ReplicaStorage.log(
+                setup, Environment.SYSTEM, null, ticket -> {}, nanos -> {}, failure::complete)) {
       EffectCheck check =
           new EffectCheck(
               self,
@@ -112,10 +115,9 @@ final class OfflineReplica {
       if (ending == Ending.MIGRATION && isRefusedByGate(check)) {
         return;
       }
-      CheckpointStore checkpoints = ReplicaStorage.checkpoints(given.cluster, given.settings);
-      StoredState stored = ReplicaStorage.state(given, checkpoints);
-      CheckpointThread segments =
-          new CheckpointThread(self, threads("checkpoint"), failure::complete);
+      CheckpointStore checkpoints = ReplicaStorage.checkpoints(setup);
+      StoredState stored = ReplicaStorage.state(setup, Environment.SYSTEM, checkpoints);
+      CheckpointThread segments = new CheckpointThread(self, Environment.SYSTEM, failure::complete);
       ServiceExecutor executor =
           new ServiceExecutor(
               self,
@@ -124,18 +126,17 @@ final class OfflineReplica {
               given.replier,
               given.cluster.view().limits().replyCacheBytes(),
               new ReplicaCounters(new int[0]),
-              threads("service"),
+              Environment.SYSTEM,
               results::addAll,
-              failure::complete,
-              System::nanoTime);
+              failure::complete);
       AtomicReference<Runnable> explanation = keepLastException(executor);
       try {
         if (stored != null) {
           stored.start(segments, failure::complete);
         }
-        given.approvals.prepare(given.service);
+        executor.setListener(setup.prepareService());
         given.state.onUnverified();
-        executor.beforeEachBatch(batch -> given.approvals.enter(batch.instance(), batch.view()));
+
         executor.observe(
             new EffectDigests(given.service, stored, check::check).withStates(check::onState),
             marker);
@@ -145,9 +146,7 @@ final class OfflineReplica {
         ServiceVersions versions = new ServiceVersions(given.service, failure::complete);
         executor.startIn(versions, ServiceVersions.viewOf(start, given.cluster.view()));
         // It explains a checkpoint that cannot be read, too.
-        versions
-            .refusal(self, given.cluster, found, executor.inForce.get())
-            .ifPresent(failure::obtrudeValue);
+        versions.refusal(setup, found, executor.inForce.get()).ifPresent(failure::obtrudeValue);
         OfflineCore core =
             new OfflineCore(
                 given.cluster, given.settings, given.credentials, found, stored != null);
@@ -180,10 +179,10 @@ final class OfflineReplica {
           atEnd.run();
         }
       } finally {
-        executor.end();
+        boolean isIdle = executor.end();
         segments.end(() -> {});
         // Native code must not lose its index under a thread that still uses it.
-        if (stored != null && segments.hasEnded() && !executor.executing().isAlive()) {
+        if (stored != null && segments.hasEnded() && isIdle) {
           stored.index().close();
         }
       }
@@ -203,7 +202,7 @@ final class OfflineReplica {
   }
 
   private boolean isRefusedByGate(EffectCheck check) {
-    new CodeFindings(given)
+    new CodeFindings(setup)
         .refusal(check.past().orElse(CodeFindings.Past.UNKNOWN))
         .ifPresent(failure::complete);
     return failure.isDone();
@@ -279,9 +278,5 @@ final class OfflineReplica {
                 command -> failure.complete("the service is stuck in " + command.describe()));
       }
     }
-  }
-
-  private static ThreadFactory threads(String name) {
-    return new DefaultThreadFactory("lockstep-replay-" + name, true);
   }
 }

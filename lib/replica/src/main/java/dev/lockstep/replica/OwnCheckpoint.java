@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -78,7 +77,7 @@ final class OwnCheckpoint {
 
   /** The service has fixed its state. On the service's thread. */
   void onFixed(Snapshot snapshot) {
-    since = System.nanoTime();
+    since = thread.environment().nanoTime();
     if (snapshot instanceof StoredState.Marked marked) {
       marked.capture(instance, this::onFixed);
     } else {
@@ -96,9 +95,11 @@ final class OwnCheckpoint {
     return closedSnapshot;
   }
 
-  /** Whether the checkpoint thread still has the snapshot, and will close it. */
-  boolean usesSnapshot() {
-    return !closedSnapshot && !thread.isEnding();
+  /** Waits until the checkpoint thread has closed the snapshot, or will never do so. */
+  void awaitClosedSnapshot() {
+    while (!closedSnapshot && !thread.isEnding()) {
+      thread.environment().sleep(TimeUnit.NANOSECONDS.toMillis(LOOK_NANOS));
+    }
   }
 
   private boolean isUnwanted() {
@@ -151,17 +152,22 @@ final class OwnCheckpoint {
       boolean provisional,
       BooleanSupplier isLogged,
       Consumer<CheckpointManifest> then) {
+    String what = "writing the checkpoint at instance " + instance;
     CheckpointThread.Task task =
-        () -> {
-          // A state that a power cut leaves without its decisions is of no use to peers (F87).
-          while (!isUnwanted() && !isLogged.getAsBoolean()) {
-            LockSupport.parkNanos(LOOK_NANOS);
-          }
-          if (!isUnwanted() && written) {
-            then.accept(completed(head.get(), provisional));
+        new CheckpointThread.Task() {
+          @Override
+          public void run() throws IOException {
+            // A state that a power cut leaves without its decisions is of no use to peers (F87).
+            if (isUnwanted() || !written) {
+              return;
+            } else if (isLogged.getAsBoolean()) {
+              then.accept(completed(head.get(), provisional));
+            } else {
+              thread.after(LOOK_NANOS, what, this);
+            }
           }
         };
-    queued.thenRun(() -> thread.later("writing the checkpoint at instance " + instance, task));
+    queued.thenRun(() -> thread.later(what, task));
   }
 
   private CheckpointManifest completed(Bytes head, boolean provisional) throws IOException {
@@ -183,7 +189,7 @@ final class OwnCheckpoint {
         self,
         instance,
         manifest.totalBytes(),
-        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since));
+        TimeUnit.NANOSECONDS.toMillis(thread.environment().nanoTime() - since));
     return manifest;
   }
 

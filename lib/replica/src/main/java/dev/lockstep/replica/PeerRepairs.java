@@ -14,6 +14,7 @@ import dev.lockstep.protocol.rules.VotingRule;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.DamagedLog;
 import dev.lockstep.storage.DecisionSource;
+import dev.lockstep.storage.Environment;
 import dev.lockstep.storage.PieceSource;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -25,9 +26,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -67,6 +67,8 @@ final class PeerRepairs implements PieceSource, DecisionSource {
   }
 
   private final int self;
+  private final Environment environment;
+  private final RepairRule rule;
   private final Connection connection;
   private final ProvenViews views;
   private final StorageDamage damage;
@@ -80,12 +82,16 @@ final class PeerRepairs implements PieceSource, DecisionSource {
 
   PeerRepairs(
       int self,
+      Environment environment,
+      RepairRule rule,
       Connection connection,
       ProvenViews views,
       StorageDamage damage,
       Consumer<DamagedLog> onDamagedLog,
       BooleanSupplier hasStopped) {
     this.self = self;
+    this.environment = environment;
+    this.rule = rule;
     this.connection = connection;
     this.views = views;
     this.damage = damage;
@@ -134,8 +140,10 @@ final class PeerRepairs implements PieceSource, DecisionSource {
 
   @Override
   public byte @Nullable [] fetchFromAll(Digest digest) throws IOException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    return piece(digest, 0).untilAllAnswer(() -> System.nanoTime() - deadline < 0).orElse(null);
+    long deadline = environment.nanoTime() + PATIENCE.toNanos();
+    return piece(digest, 0)
+        .untilAllAnswer(() -> environment.nanoTime() - deadline < 0)
+        .orElse(null);
   }
 
   private Search<byte[]> piece(Digest digest, long instance) {
@@ -147,12 +155,11 @@ final class PeerRepairs implements PieceSource, DecisionSource {
             Optional.of(answer.payload())
                 .filter(
                     bytes ->
-                        bytes.length <= CodecLimits.PIECE_BYTES
-                            && RepairRule.STANDARD.isPiece(digest, bytes)));
+                        bytes.length <= CodecLimits.PIECE_BYTES && rule.isPiece(digest, bytes)));
   }
 
   /** The valid ones with which an answer begins. */
-  private static Optional<List<Record.Decided>> decisions(
+  private Optional<List<Record.Decided>> decisions(
       StorageFrame answer, long from, long to, ProvenViews views) {
     CertificateCheck certificates =
         new CertificateCheck(views.domains(), views, VotingRule.STANDARD, views.verifier());
@@ -163,7 +170,7 @@ final class PeerRepairs implements PieceSource, DecisionSource {
           && valid.size() < StorageServer.MAX_DECISIONS
           && from + valid.size() <= to
           && RecordCodec.get(in, views.first().codecLimits()) instanceof Record.Decided decided
-          && RepairRule.STANDARD.isDecision(from + valid.size(), decided, certificates::isValid)) {
+          && rule.isDecision(from + valid.size(), decided, certificates::isValid)) {
         valid.add(decided);
       }
     } catch (DecodeException e) {
@@ -178,7 +185,7 @@ final class PeerRepairs implements PieceSource, DecisionSource {
     private final long instance;
     private final byte[] payload;
     private final Function<StorageFrame, Optional<T>> verified;
-    private final long began = System.nanoTime();
+    private final long began = environment.nanoTime();
 
     /** What each peer had delivered when it last answered in vain. It may have given up since. */
     private final Map<Integer, Long> lacking = new HashMap<>();
@@ -218,7 +225,7 @@ final class PeerRepairs implements PieceSource, DecisionSource {
       Duration passed = Duration.ZERO;
       Optional<T> found = round();
       for (; found.isEmpty(); found = round()) {
-        Duration waited = Duration.ofNanos(System.nanoTime() - began);
+        Duration waited = Duration.ofNanos(environment.nanoTime() - began);
         List<Integer> unheard = unheard();
         allHeard = unheard.isEmpty() ? allHeard : waited;
         passed = hasGroupPassed() ? passed : waited;
@@ -255,13 +262,12 @@ final class PeerRepairs implements PieceSource, DecisionSource {
           links.connected().stream()
               .sorted(Comparator.comparing(each -> known.getOrDefault(each, 0L)))
               .toList()) {
-        long asked = System.nanoTime();
+        long asked = environment.nanoTime();
+        CompletableFuture<StorageFrame> question = links.ask(peer, kind, instance, payload);
+        environment.join(question);
         Optional<StorageFrame> answer =
-            links
-                .ask(peer, kind, instance, payload)
-                .handle((frame, failure) -> Optional.ofNullable(frame))
-                .join();
-        delays.put(peer, System.nanoTime() - asked);
+            Optional.ofNullable(question.exceptionally(failure -> null).getNow(null));
+        delays.put(peer, environment.nanoTime() - asked);
         Optional<T> found = answer.flatMap(verified);
         if (found.isPresent()) {
           return found;
@@ -284,7 +290,7 @@ final class PeerRepairs implements PieceSource, DecisionSource {
     }
 
     private void rest() throws IOException {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
+      environment.sleep(RETRY_MILLIS);
       if (hasStopped.getAsBoolean() || Thread.currentThread().isInterrupted()) {
         throw new InterruptedIOException("it was stopped during a repair");
       }

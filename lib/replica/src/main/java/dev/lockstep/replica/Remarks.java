@@ -2,11 +2,11 @@ package dev.lockstep.replica;
 
 import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.StateSize;
-import dev.lockstep.network.CertificateWatch;
 import dev.lockstep.replica.Condition.Code;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -15,9 +15,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record Remarks(
-    ServiceReplica.Builder given,
-    CertificateWatch certificates,
-    ReplicaWatch store,
+    ReplicaSetup given,
+    Supplier<List<Condition>> ofTheMachine,
     StorageCare care,
     ServiceWatch service) {
   /** Those that {@code /status} also lists as {@code warnings}. */
@@ -34,16 +33,15 @@ record Remarks(
 
   List<Condition> all() {
     List<Condition> all = new ArrayList<>(care.conditions());
-    certificates.warnings().forEach(text -> all.add(Code.CERTIFICATE_EXPIRING.because(text)));
-    store.warnings().forEach(text -> all.add(Code.STORE_TOO_LARGE.because(text)));
+    all.addAll(ofTheMachine.get());
     service.warnings().forEach(text -> all.add(Code.RESULTS_VARY.because(text)));
     service.findings().forEach(text -> all.add(Code.CODE_FINDING.because(text)));
     service.inForce().warning().ifPresent(text -> all.add(Code.MIGRATION_FAILED.because(text)));
     try {
       if (given.innermost() instanceof StateSize state) {
-        Health.ofQuota(state, given.cluster.view().limits().requestBytes()).ifPresent(all::add);
+        Health.ofQuota(state, given.firstView().limits().requestBytes()).ifPresent(all::add);
       }
-      if (given.service instanceof ServiceWarnings own) {
+      if (given.service() instanceof ServiceWarnings own) {
         own.warnings().forEach(text -> all.add(Code.SERVICE_WARNING.because(text)));
       }
     } catch (RuntimeException ofTheService) {

@@ -25,7 +25,8 @@ final class Renewal {
   private final FreeSpace space;
   private final Optional<StoredState> stored;
   private final LongSupplier stateBytes;
-  private final RenewalPace pace = new RenewalPace(System.nanoTime());
+  private final LongSupplier clock;
+  private final RenewalPace pace;
 
   /** The largest state since the last renewal. */
   private long peak;
@@ -44,7 +45,10 @@ final class Renewal {
       LogUpkeep log,
       FreeSpace space,
       Optional<StoredState> stored,
-      LongSupplier stateBytes) {
+      LongSupplier stateBytes,
+      LongSupplier clock) {
+    this.clock = clock;
+    pace = new RenewalPace(clock.getAsLong());
     this.self = self;
     this.core = core;
     this.log = log;
@@ -68,7 +72,7 @@ final class Renewal {
     if (!isDamaged) {
       pace.onWhole();
     }
-    long now = System.nanoTime();
+    long now = clock.getAsLong();
     if (stepsLeft > 0) {
       step();
     } else if (pace.allows(now, isDamaged || space.isLow())
@@ -109,7 +113,7 @@ final class Renewal {
       // Above every vote so far, and so that the last W decisions, which always stay, are new too.
       core.takeCheckpointFrom(core.lastDelivered() + core.protocol().view().window() + 1);
     } else {
-      pace.onEnded(System.nanoTime());
+      pace.onEnded(clock.getAsLong());
     }
   }
 }

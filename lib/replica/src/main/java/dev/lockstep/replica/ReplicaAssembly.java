@@ -1,424 +1,379 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.api.Executable;
-import dev.lockstep.api.StateSize;
-import dev.lockstep.config.ClusterConfig;
-import dev.lockstep.config.Contacts;
-import dev.lockstep.config.ReplicaSettings;
-import dev.lockstep.crypto.ClusterVerifier;
-import dev.lockstep.crypto.ReplicaSigner;
-import dev.lockstep.network.ClientListener;
-import dev.lockstep.network.NetworkCounters;
-import dev.lockstep.network.PeerLinks;
-import dev.lockstep.protocol.crypto.Signer;
+import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.port.StartState;
+import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.Replica;
+import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.CheckpointStore;
-import io.netty.channel.EventLoop;
+import dev.lockstep.storage.Environment;
+import dev.lockstep.storage.TaskQueue;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads and parts of one replica, from the inside out, and the order in which they begin and
- * end. Whoever wants to know what there is in a replica reads this first.
+ * The parts of one replica, from the inside out, and the order in which they begin and end. Whoever
+ * wants to know what there is in a replica reads this first.
+ *
+ * <p>It has no sockets, threads or clocks of its own. {@link ReplicaServer} gives it real ones, and
+ * the simulator others. Not part of the API.
  */
-final class ReplicaAssembly {
+public final class ReplicaAssembly {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaAssembly.class);
-  private static final long END_SECONDS = 10;
+  private static final long END_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final int self;
-  private final ClusterConfig cluster;
-  private final View view;
-  private final ReplicaSettings settings;
-  private final Signer signer;
-  private final ClusterVerifier verifier;
-
-  private final ReplicaThreads threads;
+  private final ReplicaSetup given;
+  private final Environment environment;
+  private final Links links;
+  private final StopSwitch failStop;
+  private final MeterRegistry registry;
   private final ReplicaCounters counters;
-  private final NetworkCounters networkCounters = new NetworkCounters();
+  private final FreeSpace space;
   private final ProtocolLoop protocol;
-  private final ReplicaMetrics metrics;
-  private final StatusReport status;
+
+  /** Reads decisions and pieces of checkpoints for others, one at a time. */
+  private final TaskQueue reader;
+
   private final StorageCare care;
-  private final VoteLog log;
-  private final CheckpointStore store;
+
+  // What the start makes; null as far as it has not come.
+  private VoteLog log;
+  private CheckpointStore store;
 
   /** Null if the service uses no store. */
-  private final StoredState stored;
+  private StoredState stored;
 
-  private final CheckpointHost checkpoints;
-  private final ServiceExecutor executor;
-  private final ServiceWatch serviceWatch;
-  private final SignatureWorker signatures;
-  private final ClientRoutes routes = new ClientRoutes();
-  private final ReplicaNetwork network;
-  private final PeerLinks peers;
-  private final GroupContacts contacts;
-  private final ClientListener clients;
-  private final LoopPorts ports;
-  private final FailStop failStop;
-  private final FreeSpace space;
-  private final List<ReplicaHost> hosts;
-
-  // What the start finds out.
-  private StartState.Kind started;
+  private CheckpointHost checkpoints;
+  private ServiceExecutor executor;
+  private ServiceWatch serviceWatch;
+  private SignatureWorker signatures;
+  private StatusReport status;
+  private LoopPorts ports;
+  private Actions actions;
+  private StartState found;
   private ServiceTimer timer;
-  private InetSocketAddress peerAddress;
-  private InetSocketAddress clientAddress;
 
-  /** Null if there is no admin endpoint. */
-  private AdminServer admin;
-
-  private final Closing closing;
-
-  /**
-   * Makes the parts, and opens what is on the disk; nothing runs yet.
-   *
-   * @throws IOException if the log or the checkpoints cannot be opened; nothing is left open then,
-   *     whatever is thrown
-   */
-  ReplicaAssembly(ServiceReplica.Builder given) throws IOException {
-    cluster = given.cluster;
-    settings = given.settings;
-    hosts = given.hosts;
-    self = settings.id();
-    view = cluster.view();
-    signer = new ReplicaSigner(given.credentials);
-    verifier = cluster.verifier();
+  /** Touches no file; nothing runs yet. */
+  public ReplicaAssembly(
+      ReplicaSetup given,
+      Environment environment,
+      Links links,
+      StopSwitch failStop,
+      MeterRegistry registry) {
+    this.given = given;
+    this.environment = environment;
+    this.links = links;
+    this.failStop = failStop;
+    this.registry = registry;
+    self = given.self();
+    View view = given.firstView();
     counters =
-        new ReplicaCounters(
-            cluster.everybody().mapToInt(ClusterConfig.Member::id).sorted().toArray());
-
-    failStop = new FailStop(self, this::silence);
-    closing = new Closing(failStop, Duration.ofSeconds(3 * END_SECONDS));
-    threads = new ReplicaThreads(self, failStop);
-    EventLoop loop = threads.protocolLoop();
-    space = FreeSpace.of(settings, given.service);
-    protocol = new ProtocolLoop(self, loop, view, counters, failStop, space, given.clock);
-    metrics = new ReplicaMetrics(counters, networkCounters, protocol, space);
-
-    care = new StorageCare(given, threads, protocol, space, counters, metrics.registry());
-    try {
-      log =
-          ReplicaStorage.log(
-              given,
-              care.decisions(),
-              ticket -> loop.execute(() -> protocol.onPersisted(ticket)),
-              counters.latencies::onSynced,
-              failStop::stop);
-      store = ReplicaStorage.checkpoints(cluster, settings);
-      stored = ReplicaStorage.state(given, store);
-      checkpoints =
-          new CheckpointHost(
-              self,
-              store,
-              counters,
-              threads.named("checkpoint"),
-              threads.reader(),
-              loop,
-              protocol,
-              new ReadBack(stored == null ? given.another : null),
-              failStop::stop);
-      if (stored != null) {
-        checkpoints.attach(stored);
-      }
-      Executable decorated = given.decorator.apply(given.service);
-      // No rollback undoes what a decorator or a replier has seen.
-      boolean canRunAhead =
-          decorated == given.service
-              && given.replier == null
-              && TentativeBatches.areAllowed(given.service, given.state);
-      executor =
-          new ServiceExecutor(
-              self,
-              decorated,
-              stored == null ? given.state : stored,
-              given.replier,
-              view.limits().replyCacheBytes(),
-              counters,
-              threads.named("service"),
-              results -> loop.execute(() -> protocol.onResults(results)),
-              failStop::stop,
-              System::nanoTime);
-      serviceWatch = new ServiceWatch(given, log, stored, executor, failStop::stop);
-      serviceWatch.bindTo(metrics.registry());
-      signatures =
-          new SignatureWorker(
-              threads.named("signatures"),
-              verifier,
-              done -> loop.execute(() -> protocol.onChecked(done)),
-              failStop::stop);
-
-      network =
-          new ReplicaNetwork(
-              cluster,
-              settings,
-              given.credentials,
-              threads.strangerLoops(),
-              () -> protocol.view().id(),
-              networkCounters);
-      peers = care.links(network);
-      MemberWatch members =
-          new MemberWatch(self, protocol, serviceWatch.divergence()::isOutvoted, peers::isPoor);
-      Health health = new Health(self, members, log, care.probe(), serviceWatch);
-      status = new StatusReport(given, protocol, routes, executor, serviceWatch, health, failStop);
-      contacts =
-          new GroupContacts(
-              self,
-              cluster,
-              new Contacts(cluster, network.trust(), verifier),
-              peers,
-              given.keptViews == null
-                  ? records -> {}
-                  : new ViewsKeeper(self, cluster, given.keptViews, threads.reader())::take);
-      clients =
-          network.clients(
-              threads.clientLoops(),
-              new ClientGate(
-                  loop,
-                  new RequestHandover(loop, protocol::onRequests),
-                  protocol::onAsking,
-                  protocol::onDirect,
-                  new RequestIntake(
-                      protocol::view,
-                      cluster.domains().now(),
-                      verifier,
-                      given.requestVerifier,
-                      counters),
-                  routes,
-                  counters,
-                  ClientGate.unaskedOrNull(cluster)));
-      if (given.requestVerifier == null) { // which is the application's code, and may take long
-        clients.hostOn(loop);
-      }
-      ports =
-          new LoopPorts(
-              self,
-              protocol,
-              peers,
-              contacts,
-              routes,
-              executor,
-              canRunAhead,
-              signer,
-              verifier,
-              signatures,
-              log,
-              checkpoints,
-              threads.reader(),
-              counters);
-    } catch (Throwable e) {
-      abandon();
-      throw e;
-    }
-  }
-
-  /** The parts cannot be made: those that are there end. */
-  private void abandon() {
-    failStop.closed();
-    ending("repairs", care::end);
-    if (signatures != null) {
-      ending("signatures", signatures::end);
-    }
-    closeIndex();
-    closeLog();
-    threads.end(0);
-    metrics.close();
+        new ReplicaCounters(view.everybody().mapToInt(View.Member::replica).sorted().toArray());
+    space = FreeSpace.of(given);
+    protocol = new ProtocolLoop(self, environment, links, view, counters, failStop, space);
+    reader = environment.queue("reader");
+    care = new StorageCare(given, environment, links, reader, protocol, space, counters, registry);
   }
 
   /**
-   * Takes up what is on the disk, starts the core, and listens; in this order. Once. Whoever gets
-   * an exception has to {@link #release}.
+   * Opens and repairs the files, takes up what they hold, and starts the core; in this order. Once,
+   * and it blocks. Whoever gets an exception has to end the replica.
    *
-   * @throws IOException if an address cannot be bound, or the state not be read
+   * @param ofTheMachine further conditions for the status; any thread
+   * @throws IOException if the state cannot be read, or the service's code does not fit it
    */
-  void start(ServiceReplica.Builder given) throws IOException {
-    try {
-      given.approvals.prepare(given.service);
-      executor.beforeEachBatch(batch -> given.approvals.enter(batch.instance(), batch.view()));
-      timer = new ServiceTimer(given.service, this::tellDeadline);
-      executor.setTimer(timer);
-      executor.start();
-      serviceWatch.begin(threads.strangerLoops());
-      StartState state =
-          GroupContacts.trusting(
-              log.start(care.restore(log, store, stored, executor::restore)), given.views);
-      started = state.kind();
-      contacts.keep(state.records());
-      Actions actions = given.interceptor.apply(ports);
-      PeerQueries asked = new PeerQueries(protocol, peers);
-      protocol.setDirect(
-          new DirectQueryServer(
-              given, protocol, executor, serviceWatch, status, actions, threads.reader(), counters),
-          asked);
-      Replica core =
-          new Replica(
-              CoreConfig.of(cluster, settings, stored != null),
-              CoreConfig.rules(cluster),
-              signer,
-              verifier,
-              actions);
-      core.onDroppedVotes(log.droppedVotes());
-      serviceWatch.startFrom(given, state, core, protocol.loop());
-      new LogReplay(self, log, failStop)
-          .run(
-              state.checkpoint() == null ? 0 : state.checkpoint().instance(),
-              (part, done) ->
-                  protocol.loop().execute(() -> protocol.replay(core, ports, state, part, done)));
-      serviceWatch.onReplayed(given);
-      protocol.loop().submit(() -> protocol.start(core, ports, state)).get();
-      executor.hand(List.of()); // a first state may have a deadline too
-      tellDeadline();
-      new Upkeep(self, cluster, settings, space, network.trust(), clients, status, threads.reader())
-          .begin(protocol.loop());
-      ReplicaWatch watch = new ReplicaWatch(given, stored, space, status, metrics.registry());
-      watch.begin(protocol.loop(), threads.reader());
-      metrics.watch(clients.certificates());
-      status.begin(
-          new Remarks(given, clients.certificates(), watch, care, serviceWatch),
-          metrics.registry());
-      care.begin(status, verifier);
-      peerAddress = peers.start().join();
-      protocol.loop().execute(contacts::connect);
-      protocol.loop().scheduleWithFixedDelay(() -> followViews(core), 1, 1, TimeUnit.SECONDS);
-      clientAddress = clients.start().join();
-      if (settings.adminPort() != ReplicaSettings.NO_ADMIN) {
-        admin =
-            new AdminServer(
-                failStop,
-                threads.name("admin"),
-                new InetSocketAddress(settings.adminHost(), settings.adminPort()),
-                List.of(settings.adminHost(), cluster.member(self).host()),
-                status::ask,
-                status::group,
-                serviceWatch::addTo,
-                metrics::scrape,
-                given.innermost() instanceof StateSize size ? size : null);
-        admin.bindTo(metrics.registry());
-      }
-      hosts.stream().limit(1).forEach(host -> host.start(asked, threads.named("background")));
-      if (given.meters != null) {
-        metrics.mirror(new MeterMirror(given.meters, cluster.name(), self));
-      }
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("the replica cannot start", e.getCause());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted while starting", e);
+  public void start(Supplier<List<Condition>> ofTheMachine)
+      throws IOException, InterruptedException {
+    open();
+    executor.setListener(given.prepareService());
+    timer = new ServiceTimer(given.service(), this::tellDeadline);
+    executor.setTimer(timer);
+    executor.start();
+    serviceWatch.begin(environment.queue("watch"));
+    StartState state =
+        trusting(
+            log.start(care.restore(log, store, stored, executor::restore)), given.givenViews());
+    found = state;
+    links.keep(state.records());
+    actions = given.intercept(ports);
+    Replica core =
+        new Replica(
+            given.core(stored != null), given.rules(), given.signer(), given.verifier(), actions);
+    core.onDroppedVotes(log.droppedVotes());
+    serviceWatch.startFrom(given, state, core, protocol.loop());
+    new LogReplay(self, log, failStop, environment)
+        .run(
+            state.checkpoint() == null ? 0 : state.checkpoint().instance(),
+            (part, done) ->
+                protocol.loop().execute(() -> protocol.replay(core, ports, state, part, done)));
+    serviceWatch.onReplayed(given);
+    environment.await(
+        CompletableFuture.runAsync(() -> protocol.start(core, ports, state), protocol.loop()),
+        Environment.FOREVER);
+    executor.hand(List.of()); // a first state may have a deadline too
+    tellDeadline();
+    status.begin(
+        new Remarks(given, ofTheMachine, care, serviceWatch), registry, environment::nanoTime);
+    care.begin(status);
+    protocol.loop().repeat(this::followVersions, 1000);
+  }
+
+  private void open() throws IOException {
+    TaskQueue loop = protocol.loop();
+    log =
+        ReplicaStorage.log(
+            given,
+            environment,
+            care.decisions(),
+            ticket -> loop.execute(() -> protocol.onPersisted(ticket)),
+            counters.latencies::onSynced,
+            failStop::stop);
+    store = ReplicaStorage.checkpoints(given);
+    stored = ReplicaStorage.state(given, environment, store);
+    checkpoints =
+        new CheckpointHost(
+            self,
+            store,
+            counters,
+            environment,
+            reader,
+            loop,
+            protocol,
+            new ReadBack(stored == null ? given.another() : null),
+            failStop::stop);
+    if (stored != null) {
+      checkpoints.attach(stored);
     }
+    Executable decorated = given.decorated();
+    // No rollback undoes what a decorator or a replier has seen.
+    boolean canRunAhead =
+        decorated == given.service()
+            && given.replier() == null
+            && TentativeBatches.areAllowed(given.service(), given.state());
+    executor =
+        new ServiceExecutor(
+            self,
+            decorated,
+            stored == null ? given.state() : stored,
+            given.replier(),
+            given.firstView().limits().replyCacheBytes(),
+            counters,
+            environment,
+            results -> loop.execute(() -> protocol.onResults(results)),
+            failStop::stop);
+    serviceWatch = new ServiceWatch(given, environment, log, stored, executor, failStop::stop);
+    serviceWatch.bindTo(registry);
+    signatures =
+        new SignatureWorker(
+            environment,
+            given.verifier(),
+            done -> loop.execute(() -> protocol.onChecked(done)),
+            failStop::stop);
+    MemberWatch members =
+        new MemberWatch(self, protocol, serviceWatch.divergence()::isOutvoted, links::isPoor);
+    Health health =
+        new Health(self, members, log, care.probe(), serviceWatch, environment::nanoTime);
+    status = new StatusReport(given, protocol, links, executor, serviceWatch, health, failStop);
+    ports =
+        new LoopPorts(
+            self,
+            protocol,
+            links,
+            executor,
+            canRunAhead,
+            given.signer(),
+            given.verifier(),
+            signatures,
+            log,
+            checkpoints,
+            reader,
+            counters);
+  }
+
+  /** Who has no views of its own yet starts from what whoever set it up says. */
+  private static StartState trusting(StartState found, List<CertifiedView> views) {
+    if (views.isEmpty() || found.kind() == StartState.Kind.INTACT) {
+      return found;
+    }
+    List<Record> records = new ArrayList<>();
+    views.forEach(view -> records.add(new Record.Certified(view)));
+    records.addAll(found.records());
+    return found.with(records);
   }
 
   private void tellDeadline() {
     protocol.post(core -> core.onDeadline(timer.wanted()));
   }
 
-  private void followViews(Replica core) {
-    contacts.refresh(core.peers(), protocol.view());
-    serviceWatch.versions().requireKnown(contacts.newest(), serviceWatch.inForce().get());
+  private void followVersions() {
+    serviceWatch.versions().requireKnown(ports.newestView(), serviceWatch.inForce().get());
   }
 
-  /** How the votes were found. */
+  // ---- what the network brings, on the protocol loop
+
+  public void onMessage(int peer, Message.ReplicaMessage message) {
+    protocol.onMessage(peer, message);
+  }
+
+  /** Runs something with the core, within a turn. */
+  public void feed(Consumer<Replica> event) {
+    protocol.feed(event);
+  }
+
+  /** A message whose client's signature is checked. */
+  public void onClientMessage(ClientId client, Message.FromClient message) {
+    if (message instanceof Message.ClientRequest request) {
+      protocol.onRequests(List.of(new RequestIntake.Incoming(client, request)));
+    } else if (message instanceof Message.FetchViews fetch) {
+      protocol.onAsking(new RequestIntake.Asking(client, fetch));
+    }
+  }
+
+  /**
+   * Returns false unless it was a question or an answer of a peer's storage. Also before the start.
+   */
+  public boolean onFrame(int peer, byte[] frame) {
+    return care.links().onMessage(peer, frame);
+  }
+
+  /** A link that carries frames alone has opened or closed. */
+  public void onFramesConnected(int peer, boolean isConnected) {
+    if (isConnected) {
+      care.links().onConnected(peer);
+    } else {
+      care.links().onDisconnected(peer);
+    }
+  }
+
+  void abandonFrames() {
+    care.links().abandon();
+  }
+
+  public void onConnected(int peer) {
+    onFramesConnected(peer, true);
+    protocol.onConnected(peer);
+  }
+
+  public void onDisconnected(int peer) {
+    onFramesConnected(peer, false);
+    protocol.onDisconnected(peer);
+  }
+
+  /** If this replica leads, another one does soon. Any thread. */
+  public void handOver() {
+    protocol.handOver();
+  }
+
+  // ---- what others ask
+
+  /** What the start found on the disk; null before that. */
+  public StartState found() {
+    return found;
+  }
+
   StartState.Kind started() {
-    return started;
+    return found.kind();
   }
 
-  InetSocketAddress peerAddress() {
-    return peerAddress;
+  /** Null before the replay, and once the replica has stopped. On the protocol loop. */
+  public Replica coreOrNull() {
+    return protocol.runningOrNull();
   }
 
-  InetSocketAddress clientAddress() {
-    return clientAddress;
+  /** Whether the record with this ticket is as durable as the mode demands. */
+  public boolean isConfirmed(long ticket) {
+    return log.isConfirmed(ticket);
   }
 
-  InetSocketAddress adminAddressOrNull() {
-    return admin == null ? null : admin.address();
+  /** What it says of itself. On the protocol loop, after the start. */
+  public ReplicaStatus statusNow() {
+    return status.onLoop();
   }
 
-  ReplicaMetrics metrics() {
-    return metrics;
+  /** How many more members may stop, by its judgement; -1 without a quorum. Likewise. */
+  public int spareMembers() {
+    return status.groupNow().voters().spare(Health.counts(statusNow().conditions()));
+  }
+
+  ProtocolLoop protocol() {
+    return protocol;
+  }
+
+  ReplicaCounters counters() {
+    return counters;
+  }
+
+  FreeSpace space() {
+    return space;
+  }
+
+  Executor reader() {
+    return reader;
   }
 
   StatusReport status() {
     return status;
   }
 
-  /** By what signatures are made and checked, in words. */
-  String describeSignatures() {
-    return verifier.describe();
+  ServiceExecutor executor() {
+    return executor;
   }
 
-  /** Completes with the reason when the replica has stopped by itself, or was closed. */
-  CompletableFuture<String> stopped() {
-    return failStop.stopped();
+  ServiceWatch serviceWatch() {
+    return serviceWatch;
   }
 
-  /** Completes when it was removed from the group, and nobody needs it any more. */
-  CompletableFuture<Void> retired() {
-    return contacts.retired();
+  StoredState storedOrNull() {
+    return stored;
   }
 
-  /** If this replica leads, another one does soon. Any thread. */
-  void handOver() {
-    protocol.handOver();
+  Actions actions() {
+    return actions;
   }
 
-  /** Tells where the other replicas are. Any thread. */
-  void setPeers(ClusterConfig moved) {
-    protocol.loop().execute(() -> contacts.update(moved));
-  }
-
-  /** The replica has failed: nobody is listened to any more. */
-  private void silence() {
-    if (peers != null && clients != null) {
-      peers.close();
-      clients.close();
-    }
-  }
+  // ---- the end
 
   /**
-   * Ends everything, and waits for it; so does whoever else closes the replica at the same time,
-   * such as a shutdown hook. Any thread, also one that is interrupted. A thread of the replica
-   * itself does not wait, since all is waiting for that one.
+   * Ends the threads that work, from the outside in, and waits for them. The replica must have
+   * stopped. What one part throws keeps no other from ending.
    */
-  void release() {
-    closing.run(threads.name("close"), this::releaseParts);
-  }
-
-  /**
-   * From the outside in, so that nobody hands anything to a thread that is gone. What one part
-   * throws keeps no other from ending.
-   */
-  private void releaseParts() {
-    if (admin != null) {
-      ending("admin endpoint", admin::close);
-    }
-    ending("clients' connections", clients::close);
-    ending("connections", peers::close);
+  public void endWork() {
     ending("repairs", care::end);
     // What the protocol loop has begun is finished then.
-    ending(
-        "protocol loop",
-        () -> protocol.loop().submit(() -> {}).awaitUninterruptibly(END_SECONDS, TimeUnit.SECONDS));
-    ending("service", executor::end);
-    serviceWatch.end();
-    ending("signatures", signatures::end);
-    ending("checkpoints", checkpoints::end);
-    hosts.forEach(host -> ending("background tasks", host::stop));
-    if (checkpoints.hasEnded()) {
+    ending("protocol loop", () -> environment.await(protocol.loop().end(), END_NANOS));
+    if (executor != null) {
+      ending("service", executor::end);
+    }
+    if (serviceWatch != null) {
+      serviceWatch.end();
+    }
+    if (signatures != null) {
+      ending("signatures", signatures::end);
+    }
+    if (checkpoints != null) {
+      ending("checkpoints", checkpoints::end);
+    }
+  }
+
+  /** Lets go of the files, and of those of the service, unless a thread may still write them. */
+  public void closeFiles(Runnable ofTheService) {
+    if (checkpoints == null || checkpoints.hasEnded()) {
       closeIndex();
-      hosts.forEach(ReplicaHost::release);
+      ofTheService.run();
       closeLog();
     } else {
       // It may still rename and delete files, and with the log the folder would be let go.
@@ -427,16 +382,14 @@ final class ReplicaAssembly {
               + " use until this process ends",
           self);
     }
-    ending("threads", () -> threads.end(2));
-    ending("metrics", metrics::close);
-    LOG.info("replica {}: closed", self);
+    ending("reader", () -> environment.await(reader.end(), END_NANOS));
   }
 
-  private interface End {
+  interface End {
     void end() throws InterruptedException, IOException;
   }
 
-  private void ending(String part, End of) {
+  void ending(String part, End of) {
     try {
       of.end();
     } catch (Throwable e) {

@@ -5,6 +5,7 @@ import dev.lockstep.network.NetworkCounters;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.Locale;
@@ -17,9 +18,10 @@ final class ReplicaMetrics implements AutoCloseable {
   /** Null unless the application gave a registry. */
   private volatile MeterMirror mirror;
 
-  ReplicaMetrics(
+  void bind(
       ReplicaCounters counters, NetworkCounters network, ProtocolLoop protocol, FreeSpace space) {
     counters.bindTo(registry);
+    new FileDescriptorMetrics().bindTo(registry);
     for (NetworkCounters.Event event : NetworkCounters.Event.values()) {
       FunctionCounter.builder("lockstep.network.events", network, counts -> counts.total(event))
           .description("Network events, by kind")

@@ -100,7 +100,8 @@ final class ReplicaNetwork {
             List.of(),
             identityOrNull,
             trust,
-            NetworkLimits.forPeers()),
+            NetworkLimits.forPeers(),
+            cluster.domains().now()),
         handler,
         counters);
   }

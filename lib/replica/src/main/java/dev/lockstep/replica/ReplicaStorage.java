@@ -1,13 +1,14 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaSettings;
-import dev.lockstep.config.ReservedParameters;
+import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.DecisionSource;
 import dev.lockstep.storage.DivergedData;
+import dev.lockstep.storage.Environment;
 import dev.lockstep.storage.LogListener;
+import dev.lockstep.storage.rolling.RollingStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.Consumer;
@@ -32,17 +33,17 @@ final class ReplicaStorage {
   }
 
   static VoteLog log(
-      ServiceReplica.Builder given,
+      ReplicaSetup given,
+      Environment environment,
       @Nullable DecisionSource repairs,
       LongConsumer onDurable,
       LongConsumer onSynced,
       Consumer<String> onFatal)
       throws IOException {
-    ReplicaSettings settings = given.settings;
-    if (settings.data().isEmpty()) {
-      return VoteLog.forgetful(given.first ? StartState.Kind.FRESH : StartState.Kind.LOST);
+    if (given.data().isEmpty()) {
+      return VoteLog.forgetful(given.isFirstStart() ? StartState.Kind.FRESH : StartState.Kind.LOST);
     }
-    DivergedData.setAsideIfMarked(settings.data().get());
+    DivergedData.setAsideIfMarked(given.data().get());
     LogListener listener =
         new LogListener() {
           @Override
@@ -61,33 +62,25 @@ final class ReplicaStorage {
           }
         };
     return new DiskLog(
-        settings.id(),
-        settings.data().get(),
-        settings.durability(),
-        given.cluster,
+        given.data().get(),
+        given.log().in(environment),
+        given.firstView().window(),
         listener,
         repairs);
   }
 
-  static CheckpointStore checkpoints(ClusterConfig cluster, ReplicaSettings settings)
-      throws IOException {
-    if (settings.data().isEmpty()) {
-      return CheckpointStore.inMemory(cluster.clusterDigest());
-    }
-    return CheckpointStore.open(settings.data().get(), cluster.clusterDigest());
+  static CheckpointStore checkpoints(ReplicaSetup given) throws IOException {
+    Digest cluster = given.domains().founding();
+    return (given.data().isEmpty()
+            ? CheckpointStore.inMemory(cluster)
+            : CheckpointStore.open(given.data().get(), cluster))
+        .withPieceSize(given.pieceBytes());
   }
 
   /** Null if the service has not taken its host's store. */
-  static @Nullable StoredState state(ServiceReplica.Builder given, CheckpointStore checkpoints)
-      throws IOException {
-    if (!given.hosts.isEmpty() && given.hosts.get(0).usesStore()) {
-      return new StoredState(given.hosts.get(0), given.state, given.settings, checkpoints);
-    } else if (ReservedParameters.isStoreOnDisk(given.cluster.parameters())) {
-      throw new IOException(
-          "the group keeps its store on disk, but "
-              + given.innermost().getClass().getName()
-              + " does not use a store; choose another service, or make the group without '--store disk'");
-    }
-    return null;
+  static @Nullable StoredState state(
+      ReplicaSetup given, Environment environment, CheckpointStore checkpoints) throws IOException {
+    RollingStore store = given.store();
+    return store == null ? null : new StoredState(given, environment, store, checkpoints);
   }
 }

@@ -1,11 +1,14 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.network.Transports;
+import dev.lockstep.storage.SystemEnvironment;
+import dev.lockstep.storage.TaskQueue;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import java.time.InstantSource;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -13,27 +16,77 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads of a replica that belong to no part alone, and what all of its threads are called.
- * The death of any of them ends the replica ({@link FailStop}).
+ * The threads and clocks of a real replica, and what its threads are called. The death of any of
+ * them ends the replica ({@link FailStop}).
  */
-final class ReplicaThreads {
+final class ReplicaThreads extends SystemEnvironment {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaThreads.class);
-  private static final long END_SECONDS = 10;
 
   private final int self;
   private final FailStop failStop;
   private final EventLoopGroup protocolLoops;
   private final EventLoopGroup clientLoops;
   private final EventLoopGroup strangerLoops;
-  private final ExecutorService reader;
+  private final InstantSource clock;
 
-  ReplicaThreads(int self, FailStop failStop) {
+  ReplicaThreads(int self, FailStop failStop, InstantSource clock) {
     this.self = self;
     this.failStop = failStop;
     protocolLoops = loops(1, "protocol", failStop::failed);
     clientLoops = loops(clientLoopCount(), "clients", failStop::failed);
     strangerLoops = loops(1, "strangers", this::strangerFailed);
-    reader = Executors.newSingleThreadExecutor(named("reader"));
+    this.clock = clock;
+  }
+
+  @Override
+  public long wallMicros() {
+    return clock.millis() * 1000;
+  }
+
+  /** The watch on the service's commands needs no thread of its own. */
+  @Override
+  public TaskQueue queue(String name) {
+    return switch (name) {
+      case "protocol" -> new LoopQueue(protocolLoop());
+      case "watch" -> new LoopQueue(strangerLoops.next());
+      default -> super.queue(name);
+    };
+  }
+
+  @Override
+  protected Thread newThread(String name, Runnable work) {
+    if (name.equals("gate")) {
+      return super.newThread(self + "-" + name, work); // it only collects warnings
+    }
+    Thread thread = named(name).newThread(work);
+    // A log stays open if the checkpoint thread outlasts the replica, and must not keep the JVM.
+    thread.setDaemon(name.startsWith("log"));
+    return thread;
+  }
+
+  record LoopQueue(EventLoop loop) implements TaskQueue {
+    @Override
+    public void execute(Runnable task) {
+      try {
+        loop.execute(task);
+      } catch (RejectedExecutionException ended) {
+        // As in any queue that has ended.
+      }
+    }
+
+    /** A scheduled task of Netty would keep what it throws to itself. */
+    @Override
+    public void schedule(Runnable task, long nanos) {
+      if (!loop.isShuttingDown()) {
+        loop.schedule(() -> execute(task), nanos, TimeUnit.NANOSECONDS);
+      }
+    }
+
+    /** The loop goes on for the connections, until all threads end. */
+    @Override
+    public CompletableFuture<Void> end() {
+      return CompletableFuture.runAsync(() -> {}, loop);
+    }
   }
 
   private EventLoopGroup loops(int count, String thread, Consumer<Throwable> onFailure) {
@@ -77,25 +130,13 @@ final class ReplicaThreads {
     return strangerLoops;
   }
 
-  /** Reads decisions and pieces of checkpoints for others, one at a time. */
-  ExecutorService reader() {
-    return reader;
-  }
-
   /**
    * Ends them all, and waits for it.
    *
    * @param seconds for which the loops finish what they have begun
    */
   void end(int seconds) {
-    reader.shutdown();
-    try {
-      if (!reader.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
-        LOG.warn("replica {}: its reader thread does not stop", self);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+
     for (EventLoopGroup loops : List.of(strangerLoops, clientLoops, protocolLoops)) {
       loops.shutdownGracefully(0, seconds, TimeUnit.SECONDS).awaitUninterruptibly();
     }

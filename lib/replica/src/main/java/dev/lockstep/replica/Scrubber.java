@@ -1,14 +1,16 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.storage.CheckpointRepair;
+import dev.lockstep.storage.Environment;
 import dev.lockstep.storage.Scrub;
+import dev.lockstep.storage.TaskQueue;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -21,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * others have good copies.
  */
 @NullMarked
-final class Scrubber implements Scrub, Runnable {
+final class Scrubber implements Scrub {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
 
   private static final long BYTES_PER_SECOND = 2 << 20;
@@ -43,51 +45,61 @@ final class Scrubber implements Scrub, Runnable {
   private final List<Check> checks;
   private final CheckpointRepair pieces;
   private final StorageDamage damage;
-  private final CountDownLatch ended;
+  private final Environment environment;
+  private final CompletableFuture<Void> ended;
   private final AtomicLong passes = new AtomicLong();
   private long unpaidBytes;
   private long sinceRetry;
 
-  /** It runs until the latch opens. An interrupt would close the log's files. */
+  /** It runs until the replica has ended. An interrupt would close the log's files. */
   Scrubber(
       int self,
       List<Check> checks,
       CheckpointRepair pieces,
       StorageDamage damage,
-      CountDownLatch ended,
+      Environment environment,
+      CompletableFuture<Void> ended,
       MeterRegistry registry) {
     this.self = self;
     this.checks = checks;
     this.pieces = pieces;
     this.damage = damage;
+    this.environment = environment;
     this.ended = ended;
     FunctionCounter.builder("lockstep.storage.checks", passes, AtomicLong::get)
         .description("Completed checks of all stored data")
         .register(registry);
   }
 
-  @Override
-  public void run() {
-    for (long rests = 0; ended.getCount() > 0; rests++) {
-      attempt(scrub -> rest(RETRY_MILLIS));
-      if (rests % RESTS == 0) {
-        boolean isComplete = true;
-        for (Check check : checks) {
-          isComplete &= attempt(check);
-        }
-        passes.addAndGet(isComplete ? 1 : 0);
-      }
-    }
+  /** Adds its passes to this queue, in which they block. */
+  void begin(TaskQueue thread) {
+    rest(thread, 0);
+  }
+
+  private void rest(TaskQueue thread, long rests) {
+    thread.schedule(
+        () -> {
+          attempt(scrub -> pieces.retry());
+          if (rests % RESTS == 0) {
+            boolean isComplete = true;
+            for (Check check : checks) {
+              isComplete &= attempt(check);
+            }
+            passes.addAndGet(isComplete ? 1 : 0);
+          }
+          rest(thread, rests + 1);
+        },
+        TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS / speed));
   }
 
   private boolean attempt(Check check) {
     try {
-      if (ended.getCount() > 0) {
+      if (!ended.isDone()) {
         check.run(this);
       }
       return true;
     } catch (IOException e) {
-      if (ended.getCount() > 0) {
+      if (!ended.isDone()) {
         LOG.warn("replica {}: the check of its stored data failed: {}", self, e.toString());
       }
       return false;
@@ -97,7 +109,7 @@ final class Scrubber implements Scrub, Runnable {
   @Override
   public void pause(long bytes) throws IOException {
     unpaidBytes += bytes;
-    if (unpaidBytes >= STEP_BYTES || ended.getCount() == 0) {
+    if (unpaidBytes >= STEP_BYTES || ended.isDone()) {
       long millis = 1000 * unpaidBytes / BYTES_PER_SECOND;
       unpaidBytes = 0;
       rest(millis);
@@ -106,7 +118,7 @@ final class Scrubber implements Scrub, Runnable {
 
   private void rest(long millis) throws IOException {
     try {
-      if (ended.await(millis / speed, TimeUnit.MILLISECONDS)) {
+      if (environment.await(ended, TimeUnit.MILLISECONDS.toNanos(millis / speed))) {
         throw new InterruptedIOException("the replica is closed");
       }
     } catch (InterruptedException e) {

@@ -29,18 +29,20 @@ import dev.lockstep.replica.ServiceWork.Verified;
 import dev.lockstep.replica.ServiceWork.Work;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CommandMarker;
+import dev.lockstep.storage.Environment;
 import dev.lockstep.storage.RunningCommand;
+import dev.lockstep.storage.TaskQueue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.UUID;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -81,7 +83,10 @@ final class ServiceExecutor {
   private final Consumer<List<Result>> done;
   private final Consumer<String> onFatal;
   private final LongSupplier clock;
-  private final BlockingQueue<List<Work>> queue = new LinkedBlockingQueue<>();
+  private final Queue<List<Work>> queue = new ConcurrentLinkedQueue<>();
+
+  /** Whether a turn is in the thread's queue. None is added before the start. */
+  private final AtomicBoolean isWoken = new AtomicBoolean(true);
 
   /**
    * Bundles that the thread was given and is not through with, apart from reads that are held back.
@@ -107,9 +112,13 @@ final class ServiceExecutor {
   private final KeyTable keys = new KeyTable();
   final VersionInForce inForce = new VersionInForce();
   private final MigrationUndo migrationUndo;
-  private final Thread thread;
+  private final Environment environment;
+  private final TaskQueue thread;
   private volatile Thread executing;
-  private Consumer<Delivery> beforeBatch = delivery -> {};
+  private volatile boolean isInPlace;
+  private boolean isOver;
+  private boolean hasAlarm;
+  private ExecutionListener listener = delivery -> {};
   private EffectDigests effects;
   private ServiceVersions versions;
   private ServiceTimer timer;
@@ -120,10 +129,9 @@ final class ServiceExecutor {
    * @param state of the service
    * @param replier may be null
    * @param resultBytes of the longest result that can be sent
-   * @param threads makes the one thread
+   * @param environment makes the one thread
    * @param done called with results, in their order, on the thread that made them
    * @param onFatal called when the service failed in a way that may differ between replicas
-   * @param clock monotonic, in nanoseconds
    */
   ServiceExecutor(
       int self,
@@ -132,10 +140,11 @@ final class ServiceExecutor {
       Replier replier,
       int resultBytes,
       ReplicaCounters counters,
-      ThreadFactory threads,
+      Environment environment,
       Consumer<List<Result>> done,
-      Consumer<String> onFatal,
-      LongSupplier clock) {
+      Consumer<String> onFatal) {
+    this.environment = environment;
+    clock = environment::nanoTime;
     this.self = self;
     this.service = service;
     this.state = state;
@@ -158,14 +167,12 @@ final class ServiceExecutor {
     readExecution = new ReadExecution(service, resultBytes, failures, thrown);
     this.done = done;
     this.onFatal = onFatal;
-    this.clock = clock;
-    thread = threads.newThread(this::run);
-    executing = thread;
+    thread = environment.queue("service");
   }
 
-  /** Called on the executing thread before the commands of a batch. Set it before the start. */
-  void beforeEachBatch(Consumer<Delivery> listener) {
-    beforeBatch = listener;
+  /** Set it before the start. */
+  void setListener(ExecutionListener each) {
+    listener = each;
   }
 
   /** Set it before the start. */
@@ -195,12 +202,17 @@ final class ServiceExecutor {
     return executing;
   }
 
+  /** Whether that is the protocol loop. */
+  boolean isInPlace() {
+    return isInPlace;
+  }
+
   Optional<RunningCommand> stuck() {
     return marker.running().filter(RunningCommand::stuck);
   }
 
   void start() {
-    thread.start();
+    thread.execute(this::turn);
   }
 
   /**
@@ -213,9 +225,10 @@ final class ServiceExecutor {
     if (room >= 0 && serviceLock.tryLock()) {
       try {
         executing = Thread.currentThread();
+        isInPlace = true;
         executeInPlace(bundle, tentative.isEmpty() ? room : -1);
       } finally {
-        executing = thread;
+        isInPlace = false;
         serviceLock.unlock();
       }
     } else {
@@ -254,6 +267,13 @@ final class ServiceExecutor {
   void hand(List<Work> bundle) {
     handed.incrementAndGet();
     queue.add(bundle);
+    wake();
+  }
+
+  private void wake() {
+    if (!isWoken.getAndSet(true)) {
+      thread.execute(this::turn);
+    }
   }
 
   /**
@@ -266,6 +286,7 @@ final class ServiceExecutor {
       throws IOException, InterruptedException {
     CompletableFuture<Void> restored = new CompletableFuture<>();
     hand(List.of(new Restore(checkpoint, timeMicros, restored)));
+    environment.await(restored, Environment.FOREVER);
     try {
       restored.get();
     } catch (ExecutionException e) {
@@ -273,37 +294,19 @@ final class ServiceExecutor {
     }
   }
 
-  private void run() {
+  private void turn() {
+    if (isOver) {
+      return;
+    }
+    isWoken.set(false);
+    isOver = true; // unless the turn ends well
+    serviceLock.lock();
     try {
-      long idleNanos = Long.MAX_VALUE;
-      while (true) {
-        List<Work> bundle =
-            idleNanos == Long.MAX_VALUE
-                ? queue.take()
-                : queue.poll(idleNanos, TimeUnit.NANOSECONDS);
-        serviceLock.lock();
-        try {
-          // The loop may have left a batch half executed since the wait ended.
-          if (!executeQueued(bundle == null ? queue.poll() : bundle)) {
-            return;
-          }
-          timer.review(last, failures);
-          executeReads();
-          idleNanos = reads.nanosUntilDue(clock.getAsLong());
-          if (!results.isEmpty()) {
-            done.accept(List.copyOf(results));
-            results.clear();
-          }
-          if (idleNanos > 0) {
-            handed.addAndGet(-taken); // after their results, which no later ones may overtake
-            taken = 0;
-          }
-        } finally {
-          serviceLock.unlock();
-        }
+      executing = Thread.currentThread();
+      if (executeQueued(queue.poll())) {
+        endTurn();
+        isOver = false;
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     } catch (EffectCheck.Stopped e) {
       // The check has reported why.
     } catch (VirtualMachineError | LinkageError e) {
@@ -316,6 +319,36 @@ final class ServiceExecutor {
       // Nothing executes from here on, so this replica must not look as if it took part.
       LOG.error("replica {}: internal error on the service's thread", self, e);
       onFatal.accept("internal error on the service's thread: " + e);
+    } finally {
+      serviceLock.unlock();
+      Thread.interrupted(); // a service that interrupts its own thread must not end it
+    }
+  }
+
+  private void endTurn() {
+    timer.review(last, failures);
+    executeReads();
+    if (!results.isEmpty()) {
+      done.accept(List.copyOf(results));
+      results.clear();
+    }
+    long idleNanos = reads.nanosUntilDue(clock.getAsLong());
+    if (idleNanos == 0 || !queue.isEmpty()) {
+      wake();
+      return;
+    }
+    int finished = taken;
+    taken = 0;
+    // After their results, which no later ones may overtake, also where a turn takes virtual time.
+    thread.execute(() -> handed.addAndGet(-finished));
+    if (idleNanos < Long.MAX_VALUE && !hasAlarm) {
+      hasAlarm = true;
+      thread.schedule(
+          () -> {
+            hasAlarm = false;
+            wake();
+          },
+          idleNanos);
     }
   }
 
@@ -368,7 +401,7 @@ final class ServiceExecutor {
   private void begin(Restore restore) {
     try {
       restoreHostPart(HostPart.in(restore.checkpoint().manifest().head()));
-      StartCheckpoint.load(restore.checkpoint(), state);
+      StartCheckpoint.load(restore.checkpoint(), state, clock);
       startAfter(restore.checkpoint().manifest().instance(), restore.timeMicros());
       restore.done().complete(null);
     } catch (IOException | DecodeException | RuntimeException | Error e) {
@@ -443,6 +476,7 @@ final class ServiceExecutor {
       return query.directOrNull().execute(context, thrown.isVerified());
     }
     ServiceResult result = readExecution.execute(query.client(), query.request(), context);
+    listener.onRead(query.request(), result);
     long time = context.wasTimeRead() ? last.timestampMicros() : -1;
     results.add(new Read(query.client(), query.request(), query.replier(), result, time));
     return result.bytes().length();
@@ -457,11 +491,12 @@ final class ServiceExecutor {
   private Executed delivered(Executed executed) {
     effects.deliver(thrown.isVerified());
     keys.deliver();
+    listener.onExecuted(executed.instance(), thrown.isVerified());
     return executed;
   }
 
   private BatchExecution begin(Delivery delivery) {
-    beforeBatch.accept(delivery);
+    listener.beforeBatch(delivery);
     effects.begin(delivery);
     last = BatchExecution.contextOf(delivery);
     last =
@@ -485,7 +520,8 @@ final class ServiceExecutor {
         onThrow,
         thrown,
         marker,
-        times);
+        times,
+        clock);
   }
 
   /** Which commands of recent requests threw. */
@@ -493,12 +529,22 @@ final class ServiceExecutor {
     return thrown;
   }
 
-  /** Ends the thread after what was submitted before, and waits for it. */
-  void end() throws InterruptedException {
+  /** Ends the thread after what was submitted before, and waits for it. False if it is busy. */
+  boolean end() throws InterruptedException {
     hand(List.of(new Stop()));
-    thread.join(stuck().isPresent() ? 1 : 10_000);
-    if (thread.isAlive()) {
-      LOG.warn("replica {}: the service is busy and does not stop", self);
+    // Each turn takes only some of the waiting bundles, and queues the next turn behind the end.
+    thread.execute(this::finish);
+    CompletableFuture<Void> ended = thread.end();
+    if (environment.await(ended, TimeUnit.MILLISECONDS.toNanos(stuck().isPresent() ? 1 : 10_000))) {
+      return true;
+    }
+    LOG.warn("replica {}: the service is busy and does not stop", self);
+    return false;
+  }
+
+  private void finish() {
+    while (!isOver) {
+      turn();
     }
   }
 }

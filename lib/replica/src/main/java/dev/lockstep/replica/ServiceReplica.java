@@ -50,10 +50,10 @@ public final class ServiceReplica implements AutoCloseable {
   private static final long HAND_OVER_NANOS = 1_000_000_000;
 
   private final int id;
-  final ReplicaAssembly parts;
+  final ReplicaServer parts;
   private final CompletableFuture<Void> retired;
 
-  private ServiceReplica(int id, ReplicaAssembly parts, CompletableFuture<Void> retired) {
+  private ServiceReplica(int id, ReplicaServer parts, CompletableFuture<Void> retired) {
     this.retired = retired;
     this.id = id;
     this.parts = parts;
@@ -111,9 +111,7 @@ public final class ServiceReplica implements AutoCloseable {
     return service instanceof ServiceWrapper wrapper ? innermost(wrapper.inner()) : service;
   }
 
-  /**
-   * Settings of a replica. Not thread-safe. What it has gathered is for {@link ReplicaAssembly}.
-   */
+  /** Settings of a replica. Not thread-safe. What it has gathered is for {@link BuilderSetup}. */
   public static final class Builder {
     final ClusterConfig cluster;
     final ReplicaSettings settings;
@@ -321,18 +319,18 @@ public final class ServiceReplica implements AutoCloseable {
      *     not deterministic or changes stored values or the results of commands in the log
      */
     public ServiceReplica start() throws IOException {
-      ReplicaAssembly parts;
+      ReplicaServer parts;
       try {
         settings.checkAgainst(cluster);
         requireOwnKeys();
         DirectQueryServer.requireRoom(service, cluster.limits());
-        parts = new ReplicaAssembly(this);
+        parts = new ReplicaServer(this);
       } catch (Throwable e) {
         hosts.forEach(ReplicaHost::release);
         throw e;
       }
       try {
-        parts.start(this);
+        parts.start();
       } catch (Throwable e) {
         parts.release();
         throw e;

@@ -5,7 +5,6 @@ import dev.lockstep.api.Executable;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.api.VersionedService;
-import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.network.wire.ServiceRange;
 import dev.lockstep.network.wire.VersionsQuery;
@@ -90,10 +89,10 @@ final class ServiceVersions {
    *
    * @param start the versions of the checkpoint
    */
-  Optional<String> refusal(int self, ClusterConfig cluster, StartState found, VersionsQuery start) {
+  Optional<String> refusal(ReplicaSetup given, StartState found, VersionsQuery start) {
     int first = start.inForce();
     int newest = start.ofView();
-    for (Domains.Restored restore : cluster.restored()) {
+    for (Domains.Restored restore : given.domains().restored()) {
       newest = Math.max(newest, restore.view() == null ? 1 : restore.view().serviceVersion());
     }
     for (Record each : found.records()) {
@@ -102,7 +101,8 @@ final class ServiceVersions {
       }
     }
     newest = needed(newest, start);
-    boolean isFounder = found.kind() == StartState.Kind.FRESH && cluster.view().contains(self);
+    boolean isFounder =
+        found.kind() == StartState.Kind.FRESH && given.firstView().contains(given.self());
     if (newest > range.newest() || (isFounder && newest < range.oldest())) {
       return Optional.of(lacks(newest));
     }

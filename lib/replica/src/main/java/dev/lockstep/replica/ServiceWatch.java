@@ -2,19 +2,18 @@ package dev.lockstep.replica;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.lockstep.api.StoredValues;
-import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.storage.CommandMarker;
 import dev.lockstep.storage.EffectDigest;
+import dev.lockstep.storage.Environment;
+import dev.lockstep.storage.TaskQueue;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -30,6 +29,7 @@ final class ServiceWatch {
   /** Empty without a disk, where nothing is executed again. */
   private final Optional<EffectCheck> check;
 
+  private final Environment environment;
   private final CommandWatch commands;
   private final ServiceExecutor executor;
   private final ServiceVersions versions;
@@ -43,41 +43,41 @@ final class ServiceWatch {
 
   /** Before the executor starts. */
   ServiceWatch(
-      ServiceReplica.Builder given,
+      ReplicaSetup given,
+      Environment environment,
       VoteLog log,
       @Nullable StoredState stored,
       ServiceExecutor executor,
       Consumer<String> onFatal)
       throws IOException {
     this.executor = executor;
+    this.environment = environment;
     this.stored = stored;
-    values = ValueCheck.of(given.service);
+    values = ValueCheck.of(given.service());
     findings = new CodeFindings(given);
-    versions = new ServiceVersions(given.service, onFatal);
-    divergence = new DivergenceWatch(given.settings, given.service);
+    versions = new ServiceVersions(given.service(), onFatal);
+    divergence = new DivergenceWatch(given.self(), given.data(), given.service());
     check =
         log instanceof DiskLog disk
             ? Optional.of(
                 new EffectCheck(
-                    given.settings.id(),
+                    given.self(),
                     disk.effects(),
-                    given.service,
-                    given.cluster.mode(),
-                    given.acceptedCode,
+                    given.service(),
+                    given.firstView().mode(),
+                    given.acceptedCode(),
                     divergence.instance(),
                     onFatal))
             : Optional.empty();
-    isUpgraded = given.settings.data().filter(CommandMarker::exists).isEmpty();
-    CommandMarker marker = openMarker(given.settings);
-    commands =
-        new CommandWatch(
-            given.settings.id(), marker, given.settings.stuckAfter(), executor::executing);
-    EffectDigests digests = new EffectDigests(given.service, stored, this::onFinal);
+    isUpgraded = given.data().filter(CommandMarker::exists).isEmpty();
+    CommandMarker marker = openMarker(given);
+    commands = new CommandWatch(given.self(), marker, given.stuckAfter(), executor::executing);
+    EffectDigests digests = new EffectDigests(given.service(), stored, this::onFinal);
     check.ifPresent(each -> digests.withStates(each::onState));
     executor.observe(digests, marker);
   }
 
-  private static CommandMarker openMarker(ReplicaSettings settings) throws IOException {
+  private static CommandMarker openMarker(ReplicaSetup settings) throws IOException {
     if (settings.data().isEmpty()) {
       return CommandMarker.inMemory();
     }
@@ -86,18 +86,14 @@ final class ServiceWatch {
             command ->
                 LOG.warn(
                     "replica {}: its last process ended during {}",
-                    settings.id(),
+                    settings.self(),
                     command.describeWithStack()));
     return CommandMarker.create(settings.data().get());
   }
 
   /** The timer must not be the protocol loop, on which a quick service can get stuck. */
-  void begin(ScheduledExecutorService timer) {
-    timer.scheduleWithFixedDelay(
-        () -> commands.look(System.nanoTime()),
-        CommandWatch.LOOK_MILLIS,
-        CommandWatch.LOOK_MILLIS,
-        TimeUnit.MILLISECONDS);
+  void begin(TaskQueue timer) {
+    timer.repeat(() -> commands.look(environment.nanoTime()), CommandWatch.LOOK_MILLIS);
   }
 
   /**
@@ -105,31 +101,30 @@ final class ServiceWatch {
    *
    * @throws IOException if the code lacks a version that the group needs
    */
-  void startFrom(
-      ServiceReplica.Builder given, StartState found, Replica core, ScheduledExecutorService loop)
+  void startFrom(ReplicaSetup given, StartState found, Replica core, TaskQueue loop)
       throws IOException {
-    executor.startIn(versions, ServiceVersions.viewOf(found.checkpoint(), given.cluster.view()));
+    executor.startIn(versions, ServiceVersions.viewOf(found.checkpoint(), given.firstView()));
     Optional<String> refusal =
         versions
-            .refusal(given.settings.id(), given.cluster, found, inForce().get())
+            .refusal(given, found, inForce().get())
             .or(() -> findings.refusal(past(given, found)));
     if (refusal.isPresent()) {
       throw new IOException(refusal.get());
     }
-    findings.begin();
+    findings.begin(environment);
     if (isUpgraded) {
       core.onUpgraded();
     }
     divergence.begin(core, found.checkpoint() == null ? 0 : found.checkpoint().instance(), loop);
   }
 
-  private CodeFindings.Past past(ServiceReplica.Builder given, StartState found) {
+  private CodeFindings.Past past(ReplicaSetup given, StartState found) {
     boolean isFounding =
         found.kind() != StartState.Kind.LOST
             && found.checkpoint() == null
             && found.records().stream().noneMatch(each -> each instanceof Record.Decided)
-            && given.cluster.restored().isEmpty()
-            && given.cluster.view().contains(given.settings.id());
+            && given.domains().restored().isEmpty()
+            && given.firstView().contains(given.self());
     return check
         .flatMap(EffectCheck::past)
         .orElse(isFounding ? CodeFindings.Past.NEW : CodeFindings.Past.UNKNOWN);
@@ -140,7 +135,7 @@ final class ServiceWatch {
    *
    * @throws IOException if it is new, and reads a stored value otherwise
    */
-  void onReplayed(ServiceReplica.Builder given) throws IOException {
+  void onReplayed(ReplicaSetup given) throws IOException {
     EffectCheck ofNewCode = check.filter(EffectCheck::isNewCode).orElse(null);
     if (ofNewCode == null) {
       return;

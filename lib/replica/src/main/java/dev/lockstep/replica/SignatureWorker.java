@@ -3,9 +3,11 @@ package dev.lockstep.replica;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Signatures;
+import dev.lockstep.storage.Environment;
+import dev.lockstep.storage.TaskQueue;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,64 +44,70 @@ final class SignatureWorker {
   private final Verifier verifier;
   private final Consumer<List<Job>> done;
   private final Consumer<String> onFatal;
-  private final Thread thread;
+  private final Environment environment;
+  private final TaskQueue thread;
 
   /** Guarded by this, like what follows. */
   private final Turns<Integer, Job> waiting = new Turns<>();
 
-  private boolean ending;
+  private boolean isWorking;
 
   /**
-   * @param threads makes the one thread
+   * @param environment makes the one thread
    * @param done called on the worker's thread with the jobs of each bundle
    * @param onFatal stops the replica: a bundle is lost, so its requests would never be authentic
    */
   SignatureWorker(
-      ThreadFactory threads,
+      Environment environment,
       Verifier verifier,
       Consumer<List<Job>> done,
       Consumer<String> onFatal) {
     this.verifier = verifier;
     this.done = done;
     this.onFatal = onFatal;
-    thread = threads.newThread(this::run);
-    thread.start();
+    this.environment = environment;
+    thread = environment.queue("signatures");
   }
 
   synchronized void submit(List<Job> jobs) {
     jobs.forEach(job -> waiting.add(job.sender, job));
-    notifyAll();
+    if (!isWorking) {
+      isWorking = true;
+      thread.execute(this::run);
+    }
   }
 
   private void run() {
-    try {
-      for (List<Job> bundle = next(); !bundle.isEmpty(); bundle = next()) {
-        bundle.forEach(this::work);
-        done.accept(bundle);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (Throwable e) {
-      LOG.error("{} failed", Thread.currentThread().getName(), e);
-      onFatal.accept("a signature could not be checked: " + e);
+    if (checkSome()) {
+      thread.execute(this::run);
     }
   }
 
-  /** What is to be done next; nothing at the end. */
-  private synchronized List<Job> next() throws InterruptedException {
-    List<Job> bundle = new ArrayList<>(MOST_AT_ONCE);
-    while (true) {
-      for (Job job = waiting.poll(); job != null; job = waiting.poll()) {
-        bundle.add(job);
-        if (bundle.size() == MOST_AT_ONCE) {
-          return bundle;
-        }
+  /** Returns false if there was nothing to do, or it failed. */
+  private boolean checkSome() {
+    try {
+      List<Job> bundle = next();
+      if (bundle.isEmpty()) {
+        return false;
       }
-      if (!bundle.isEmpty() || ending) {
-        return bundle;
-      }
-      wait();
+      bundle.forEach(this::work);
+      done.accept(bundle);
+      return true;
+    } catch (Throwable e) {
+      LOG.error("the check of signatures failed", e);
+      onFatal.accept("a signature could not be checked: " + e);
+      return false;
     }
+  }
+
+  /** What is to be done next; nothing if no job waits. */
+  private synchronized List<Job> next() {
+    List<Job> bundle = new ArrayList<>(MOST_AT_ONCE);
+    while (bundle.size() < MOST_AT_ONCE && !waiting.isEmpty()) {
+      bundle.add(waiting.poll());
+    }
+    isWorking = !bundle.isEmpty();
+    return bundle;
   }
 
   private void work(Job job) {
@@ -108,12 +116,13 @@ final class SignatureWorker {
 
   /** Ends the thread after what was submitted before, and waits for it. */
   void end() throws InterruptedException {
-    synchronized (this) {
-      ending = true;
-      notifyAll();
-    }
-    if (Thread.currentThread() != thread) {
-      thread.join(10_000);
-    }
+    thread.execute(
+        () -> {
+          boolean hasMore = true;
+          while (hasMore) {
+            hasMore = checkSome();
+          }
+        });
+    environment.await(thread.end(), TimeUnit.SECONDS.toNanos(10));
   }
 }

@@ -10,6 +10,7 @@ import dev.lockstep.storage.CheckpointStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,12 +45,13 @@ final class StartCheckpoint {
   }
 
   /** Gives the service a checkpoint of this replica. On the service's thread. */
-  static void load(CheckpointReader checkpoint, Recoverable state) throws IOException {
+  static void load(CheckpointReader checkpoint, Recoverable state, LongSupplier clock)
+      throws IOException {
     if (state instanceof StoredState stored) {
       stored.restore(checkpoint);
       return;
     }
-    InputStream content = StepLog.content(checkpoint, LOG);
+    InputStream content = StepLog.content(checkpoint, LOG, clock);
     state.restore(content);
     if (content.read() >= 0) {
       throw new IOException("it did not read to the end");
@@ -62,20 +64,21 @@ final class StartCheckpoint {
    *
    * @throws IOException what was wrong with the newest, if none of them can be taken up
    */
-  static Checkpoint restore(int self, CheckpointStore store, Restoring service)
+  static Checkpoint restore(int self, LongSupplier clock, CheckpointStore store, Restoring service)
       throws IOException, InterruptedException {
-    return restore(self, store, null, 0, service);
+    return restore(self, clock, store, null, 0, service);
   }
 
   /** The same, but damaged checkpoints are repaired if that can be done. */
   static Checkpoint restore(
       int self,
+      LongSupplier clock,
       CheckpointStore store,
       CheckpointRepair repairOrNull,
       long firstDecision,
       Restoring service)
       throws IOException, InterruptedException {
-    long since = System.nanoTime();
+    long since = clock.getAsLong();
     IOException refused = null;
     long below = Long.MAX_VALUE;
     while (true) {
@@ -93,7 +96,7 @@ final class StartCheckpoint {
               self,
               below,
               next.manifest().totalBytes(),
-              TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since));
+              TimeUnit.NANOSECONDS.toMillis(clock.getAsLong() - since));
           return CheckpointHost.checkpoint(next.manifest());
         } catch (DecodeException e) {
           throw new IOException("checkpoint " + below + " has no head that can be read: " + e, e);

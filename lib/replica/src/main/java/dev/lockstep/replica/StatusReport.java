@@ -1,7 +1,5 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.config.ClusterConfig;
-import dev.lockstep.config.Durability;
 import dev.lockstep.network.wire.HealthQuery;
 import dev.lockstep.network.wire.ProgressQuery;
 import dev.lockstep.protocol.replica.CoreStatus;
@@ -12,9 +10,7 @@ import dev.lockstep.storage.RunningCommand;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,28 +21,28 @@ final class StatusReport {
   private static final long WAIT_MILLIS = 2_000;
 
   private final int self;
-  private final ClusterConfig cluster;
-  private final Durability durability;
+  private final ReplicaSetup given;
+  private final String durability;
   private final String service;
   private final ProtocolLoop protocol;
-  private final ClientRoutes clients;
+  private final Links clients;
   private final ServiceExecutor executor;
   private final ServiceWatch watch;
-  private final FailStop failStop;
+  private final StopSwitch failStop;
   private final Health health;
   private volatile Supplier<List<Condition>> remarks = List::of;
 
   StatusReport(
-      ServiceReplica.Builder given,
+      ReplicaSetup given,
       ProtocolLoop protocol,
-      ClientRoutes clients,
+      Links clients,
       ServiceExecutor executor,
       ServiceWatch watch,
       Health health,
-      FailStop failStop) {
-    self = given.settings.id();
-    cluster = given.cluster;
-    durability = given.settings.durability();
+      StopSwitch failStop) {
+    self = given.self();
+    this.given = given;
+    durability = given.log().mode().name().toLowerCase(Locale.ROOT);
     service = given.innermost().getClass().getName();
     this.protocol = protocol;
     this.clients = clients;
@@ -57,16 +53,13 @@ final class StatusReport {
   }
 
   /** When the core runs. */
-  void begin(Remarks more, MeterRegistry registry) {
+  void begin(Remarks more, MeterRegistry registry, LongSupplier clock) {
     remarks = more::all;
-    new HealthMetrics(this).bindTo(registry, health);
+    new HealthMetrics(this, clock).bindTo(registry, health);
     protocol
         .loop()
-        .scheduleWithFixedDelay(
-            () -> protocol.post(core -> health.look(core, now().conditions())),
-            Streak.LOOK_MILLIS,
-            Streak.LOOK_MILLIS,
-            TimeUnit.MILLISECONDS);
+        .repeat(
+            () -> protocol.post(core -> health.look(core, now().conditions())), Streak.LOOK_MILLIS);
   }
 
   /** What any client may know. On the protocol loop. */
@@ -97,7 +90,15 @@ final class StatusReport {
 
   /** If the protocol thread does not answer within two seconds, the replica is stopped. */
   ReplicaStatus ask() {
-    ReplicaStatus status = askLoop();
+    return withRemarks(askLoop());
+  }
+
+  /** The same on the protocol loop. */
+  ReplicaStatus onLoop() {
+    return withRemarks(now());
+  }
+
+  private ReplicaStatus withRemarks(ReplicaStatus status) {
     return status.isLive() ? status.with(remarks.get()) : status;
   }
 
@@ -110,34 +111,39 @@ final class StatusReport {
       return status(state(last), null, last, last.view().leader(last.regency()), 0, 0, List.of());
     }
     try {
-      return protocol.loop().submit(this::now).get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+      return protocol.ask(this::now, WAIT_MILLIS).orElseGet(this::unanswered);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return stopped("the status request was interrupted");
-    } catch (ExecutionException | TimeoutException | RuntimeException e) {
-      LOG.warn("replica {}: no status: {}", self, e.toString());
-      return stopped("its protocol thread does not answer");
     }
+  }
+
+  private ReplicaStatus unanswered() {
+    LOG.warn("replica {}: no status from its protocol thread", self);
+    return stopped("its protocol thread does not answer");
   }
 
   /** The group as this replica sees it; nobody is available if the protocol thread is silent. */
   GroupStanding group() {
     try {
       if (!isLoopStuck()) {
-        return protocol.loop().submit(this::groupNow).get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        return protocol.ask(this::groupNow, WAIT_MILLIS).orElseGet(this::alone);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException | RuntimeException e) {
-      LOG.debug("replica {}: no status of the group: {}", self, e.toString());
     }
-    return new GroupStanding(self, cluster, view(), Voters.none(self, view()), false);
+    return alone();
+  }
+
+  private GroupStanding alone() {
+    return new GroupStanding(
+        self, given.misplaced(view()), view(), Voters.none(self, view()), false);
   }
 
   /** A quick service runs on the protocol loop. */
   private boolean isLoopStuck() {
     return (executor.stuck().isPresent() || watch.commandSeconds() >= Streak.LASTING_SECONDS)
-        && protocol.loop().inEventLoop(executor.executing());
+        && executor.isInPlace();
   }
 
   /** The view that orders the next instance here. */
@@ -145,15 +151,15 @@ final class StatusReport {
     return protocol.status().view();
   }
 
-  private GroupStanding groupNow() {
+  GroupStanding groupNow() {
     Replica core = protocol.runningOrNull();
     if (core == null) {
-      return new GroupStanding(self, cluster, view(), Voters.none(self, view()), false);
+      return alone();
     }
     View view = core.status().view();
     return new GroupStanding(
         self,
-        cluster,
+        given.misplaced(view),
         view,
         health.members().voters(core),
         view.contains(self)
@@ -227,7 +233,7 @@ final class StatusReport {
     ReplicaStatus facts =
         new ReplicaStatus(
             self,
-            cluster.id(),
+            given.clusterId(),
             state,
             stopReason,
             view.id(),
@@ -240,7 +246,7 @@ final class StatusReport {
             connected,
             GroupStanding.connectionsNeeded(self, view, connected),
             connectedClients,
-            durability.name().toLowerCase(Locale.ROOT),
+            durability,
             core.hasRightClock(),
             clockRemarkOrNull(core),
             service,

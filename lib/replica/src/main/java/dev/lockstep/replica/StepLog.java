@@ -4,6 +4,7 @@ import dev.lockstep.storage.CheckpointReader;
 import java.io.InputStream;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 
@@ -16,26 +17,30 @@ final class StepLog {
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final LongConsumer line;
-  private long loggedAt = System.nanoTime();
+  private final LongSupplier clock;
+  private long loggedAt;
   private long done;
 
   /** The line takes how much is done. */
-  StepLog(LongConsumer line) {
+  StepLog(LongSupplier clock, LongConsumer line) {
+    this.clock = clock;
+    loggedAt = clock.getAsLong();
     this.line = line;
   }
 
   void add(long more) {
     done += more;
-    if (System.nanoTime() - loggedAt > PERIOD_NANOS) {
-      loggedAt = System.nanoTime();
+    if (clock.getAsLong() - loggedAt > PERIOD_NANOS) {
+      loggedAt = clock.getAsLong();
       line.accept(done);
     }
   }
 
   /** The content of a checkpoint, for a service that may take long to load it. */
-  static InputStream content(CheckpointReader checkpoint, Logger log) {
+  static InputStream content(CheckpointReader checkpoint, Logger log, LongSupplier clock) {
     StepLog loaded =
         new StepLog(
+            clock,
             pieces ->
                 log.info(
                     "loading the checkpoint at instance {}: piece {} of {}",

@@ -1,9 +1,6 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.api.StateSize;
-import dev.lockstep.config.ViewProofs;
-import dev.lockstep.network.PeerLinks;
-import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.record.Record;
@@ -15,16 +12,20 @@ import dev.lockstep.storage.CheckpointRepair;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.DamagedLog;
 import dev.lockstep.storage.DecisionSource;
+import dev.lockstep.storage.Environment;
+import dev.lockstep.storage.TaskQueue;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,57 +36,99 @@ import org.slf4j.LoggerFactory;
  * their threads.
  */
 @NullMarked
-final class StorageCare {
+final class StorageCare implements PeerRepairs.Connection {
   private static final Logger LOG = LoggerFactory.getLogger(StorageCare.class);
 
   private static final long SUMMARY_MILLIS = 2000;
   private static final long LOOK_MILLIS = 250;
   private static final long END_SECONDS = 10;
 
-  private final ServiceReplica.Builder given;
+  private final ReplicaSetup given;
   private final int self;
-  private final ReplicaThreads threads;
+  private final Environment environment;
+  private final Links network;
   private final CoreAccess core;
   private final FreeSpace space;
   private final MeterRegistry registry;
   private final ProvenViews views;
   private final StorageDamage damage;
   private final StorageServer server;
-  private final RepairLinks connection;
+  private final StorageLinks links;
   private final PeerRepairs repairs;
   private final DiskProbe probe = new DiskProbe();
-  private final CountDownLatch ended = new CountDownLatch(1);
-  private final List<Thread> running = new ArrayList<>();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final List<TaskQueue> running = new ArrayList<>();
 
   /** The views in the log, which are checked only if a start has to ask its peers. */
   private List<Record> standing = List.of();
 
-  private @Nullable StorageLinks links;
+  /**
+   * The view to which a start has opened links of its own, because the core cannot name its peers
+   * yet.
+   */
+  private volatile @Nullable View early;
+
+  private volatile long openedAt;
+  private volatile boolean isRunning;
   private @Nullable Opened opened;
 
   private record Opened(
       DiskLog log, CheckpointStore store, CheckpointRepair pieces, Optional<StoredState> stored) {}
 
   StorageCare(
-      ServiceReplica.Builder given,
-      ReplicaThreads threads,
+      ReplicaSetup given,
+      Environment environment,
+      Links network,
+      Executor reader,
       ProtocolLoop protocol,
       FreeSpace space,
       ReplicaCounters counters,
       MeterRegistry registry) {
     this.given = given;
-    this.threads = threads;
+    this.environment = environment;
+    this.network = network;
     this.space = space;
     this.registry = registry;
-    self = given.settings.id();
+    self = given.self();
     core = new CoreAccess(protocol);
-    views = ViewProofs.of(given.cluster);
+    views = given.proofs();
     damage = new StorageDamage(self, counters, registry);
-    server = new StorageServer(given, protocol, space, threads.reader());
-    connection = new RepairLinks(given, threads, this::newestView, server);
+    server = new StorageServer(given, protocol, space, reader);
+    links =
+        new StorageLinks(network, protocol.loop(), environment.randomLong(), this::view, server);
     repairs =
         new PeerRepairs(
-            self, connection, views, damage, this::onDamagedLog, () -> ended.getCount() == 0);
+            self,
+            environment,
+            given.repairRule(),
+            this,
+            views,
+            damage,
+            this::onDamagedLog,
+            ended::isDone);
+  }
+
+  private View view() {
+    View known = early;
+    return isRunning || known == null ? core.protocol().view() : known;
+  }
+
+  @Override
+  public StorageLinks open() throws IOException {
+    if (!isRunning && early == null) {
+      View newest = newestView();
+      early = newest;
+      openedAt = environment.nanoTime();
+      network.openForRepairs(newest);
+    }
+    return links;
+  }
+
+  @Override
+  public Optional<Duration> age() {
+    return isRunning
+        ? Optional.empty()
+        : Optional.of(Duration.ofNanos(environment.nanoTime() - openedAt));
   }
 
   private View newestView() {
@@ -94,7 +137,7 @@ final class StorageCare {
             .filter(Record.Certified.class::isInstance)
             .map(each -> ((Record.Certified) each).view())
             .toList();
-    return views.extend(logged).extend(given.views).newest();
+    return views.extend(logged).extend(given.givenViews()).newest();
   }
 
   private void onDamagedLog(DamagedLog log) {
@@ -106,16 +149,8 @@ final class StorageCare {
     return repairs;
   }
 
-  /** Makes the replica's links to its peers. */
-  PeerLinks links(ReplicaNetwork network) {
-    links =
-        new StorageLinks(
-            network,
-            threads.protocolLoop(),
-            Optional.of(core.protocol()),
-            core.protocol()::view,
-            server);
-    return links.links();
+  StorageLinks links() {
+    return links;
   }
 
   /** Gives the service the newest checkpoint that is whole or can be made so. */
@@ -126,37 +161,47 @@ final class StorageCare {
       StartCheckpoint.Restoring service)
       throws IOException, InterruptedException {
     if (!(log instanceof DiskLog disk)) {
-      return StartCheckpoint.restore(self, store, service);
+      return StartCheckpoint.restore(self, environment::nanoTime, store, service);
     }
     standing = disk.upkeep().standing();
     server.serve(disk::decisionOrNull);
     CheckpointRepair pieces = new CheckpointRepair(store, repairs);
     opened = new Opened(disk, store, pieces, Optional.ofNullable(stored));
     opened.stored.ifPresent(state -> state.queue().onDamagedIndex(damage::onFound));
-    return StartCheckpoint.restore(self, store, pieces, disk.firstDecision(), service);
+    return StartCheckpoint.restore(
+        self, environment::nanoTime, store, pieces, disk.firstDecision(), service);
   }
 
   /** When the core runs, and before its links listen. */
-  void begin(StatusReport status, Verifier verifier) throws IOException {
-    StorageLinks peers = Objects.requireNonNull(links);
-    connection.switchTo(peers);
+  void begin(StatusReport status) throws IOException {
+    isRunning = true;
     Opened on = opened;
     if (on == null) {
       return;
     }
-    Path data = given.settings.data().orElseThrow();
+    Path data = given.data().orElseThrow();
     BackupRequest.accept(data);
     damage.review();
     List<Scrubber.Check> checks =
-        new ArrayList<>(List.of(on.log.upkeep()::check, on.pieces::check));
+        new ArrayList<>(
+            List.of(
+                on.log.upkeep()::check, scrub -> on.pieces.check(scrub, environment.randomLong())));
     on.stored.ifPresent(state -> checks.add(state.queue()::checkIndex));
-    start("scrub", new Scrubber(self, checks, on.pieces, damage, ended, registry));
+    new Scrubber(self, checks, on.pieces, damage, environment, ended, registry)
+        .begin(start("scrub"));
     repeat("summary", SUMMARY_MILLIS, on.log.upkeep()::summarize);
     repeat("probe", DiskProbe.PERIOD_MILLIS, () -> probe.run(data));
     Renewal renewal =
-        new Renewal(self, core, on.log.upkeep(), space, on.stored, () -> stateBytes(on));
-    Vouching vouching = new Vouching(given, verifier, core, peers, () -> obstacle(status.ask()));
-    BackupServer backups = new BackupServer(data, on.store, vouching, core);
+        new Renewal(
+            self,
+            core,
+            on.log.upkeep(),
+            space,
+            on.stored,
+            () -> stateBytes(on),
+            environment::nanoTime);
+    Vouching vouching = new Vouching(given, environment, core, links, () -> obstacle(status.ask()));
+    BackupServer backups = new BackupServer(data, on.store, vouching, core, environment);
     repeat(
         "renewal",
         LOOK_MILLIS,
@@ -186,7 +231,7 @@ final class StorageCare {
    * A new checkpoint would hide the history that an operator needs to go back behind such a fault.
    */
   private Optional<String> obstacle(ReplicaStatus status) {
-    if (ended.getCount() == 0 || !status.isLive()) {
+    if (ended.isDone() || !status.isLive()) {
       return Optional.of("the replica has stopped or is stuck");
     } else if (status.stuckOrNull() != null || status.divergedOrNull() != null) {
       return Optional.of("the replica is stuck or has diverged");
@@ -197,18 +242,8 @@ final class StorageCare {
   }
 
   private void repeat(String name, long millis, CheckpointThread.Task task) {
-    start(
-        name,
-        () -> {
-          try {
-            boolean hasFailed = false;
-            while (!ended.await(millis, TimeUnit.MILLISECONDS)) {
-              hasFailed = fails(task, hasFailed);
-            }
-          } catch (InterruptedException e) {
-            throw new IllegalStateException("it was interrupted", e);
-          }
-        });
+    AtomicBoolean hasFailed = new AtomicBoolean();
+    start(name).repeat(() -> hasFailed.set(fails(task, hasFailed.get())), millis);
   }
 
   private boolean fails(CheckpointThread.Task task, boolean isKnown) {
@@ -216,17 +251,17 @@ final class StorageCare {
       task.run();
       return false;
     } catch (IOException e) {
-      if (!isKnown && ended.getCount() > 0) {
+      if (!isKnown && !ended.isDone()) {
         LOG.warn("replica {}: the upkeep of its stored data failed: {}", self, e.toString());
       }
       return true;
     }
   }
 
-  private void start(String name, Runnable work) {
-    Thread thread = threads.named(name).newThread(work);
+  private TaskQueue start(String name) {
+    TaskQueue thread = environment.queue(name);
     running.add(thread);
-    thread.start();
+    return thread;
   }
 
   /** Any thread. */
@@ -248,10 +283,10 @@ final class StorageCare {
 
   /** Ends its threads, and waits for them. */
   void end() throws InterruptedException {
-    ended.countDown();
-    connection.close();
-    for (Thread thread : running) {
-      thread.join(TimeUnit.SECONDS.toMillis(END_SECONDS));
+    ended.complete(null);
+    links.abandon();
+    for (TaskQueue thread : running) {
+      environment.await(thread.end(), TimeUnit.SECONDS.toNanos(END_SECONDS));
     }
   }
 }

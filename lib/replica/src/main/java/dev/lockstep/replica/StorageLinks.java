@@ -1,15 +1,10 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.network.LinkHandler;
-import dev.lockstep.network.PeerLinks;
-import dev.lockstep.network.wire.WireVersions;
 import dev.lockstep.protocol.view.View;
-import io.netty.channel.EventLoop;
-import java.security.SecureRandom;
+import dev.lockstep.storage.TaskQueue;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,11 +13,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Takes the {@link StorageFrame}s out of a replica's links to its peers, and passes all else on.
- */
+/** Asks and answers a replica's peers in {@link StorageFrame}s, also before its core runs. */
 @NullMarked
-final class StorageLinks implements LinkHandler {
+final class StorageLinks {
   private static final int TIMEOUT_SECONDS = 10;
 
   /** Questions of one peer that are worked on. More count as malformed messages. */
@@ -36,15 +29,14 @@ final class StorageLinks implements LinkHandler {
 
   private record Key(int peer, long id) {}
 
-  private final EventLoop loop;
-  private final Optional<LinkHandler> next;
+  private final TaskQueue loop;
   private final Supplier<View> view;
   private final Answers answers;
-  private final PeerLinks links;
+  private final Links links;
   private final Set<Integer> connected = ConcurrentHashMap.newKeySet();
   private final Map<Integer, Integer> working = new HashMap<>();
   private final Map<Key, CompletableFuture<StorageFrame>> pending = new ConcurrentHashMap<>();
-  private final AtomicLong nextId = new AtomicLong(new SecureRandom().nextLong());
+  private final AtomicLong nextId;
 
   /** Answers questions, on another thread. */
   interface Answers {
@@ -52,21 +44,12 @@ final class StorageLinks implements LinkHandler {
   }
 
   /** Only the replicas of the view get answers. */
-  StorageLinks(
-      ReplicaNetwork network,
-      EventLoop loop,
-      Optional<LinkHandler> next,
-      Supplier<View> view,
-      Answers answers) {
+  StorageLinks(Links links, TaskQueue loop, long firstId, Supplier<View> view, Answers answers) {
     this.loop = loop;
-    this.next = next;
+    nextId = new AtomicLong(firstId);
     this.view = view;
     this.answers = answers;
-    links = network.peers(loop, this);
-  }
-
-  PeerLinks links() {
-    return links;
+    this.links = links;
   }
 
   View view() {
@@ -75,7 +58,7 @@ final class StorageLinks implements LinkHandler {
 
   /** Any thread. */
   List<Integer> connected() {
-    return List.copyOf(connected);
+    return connected.stream().sorted().toList();
   }
 
   /** Any thread. A peer of an earlier release counts as one that runs and has nothing to give. */
@@ -88,35 +71,34 @@ final class StorageLinks implements LinkHandler {
         () -> {
           if (!connected.contains(peer)) {
             answer.cancel(false);
-          } else if (links.speaks(peer, WireVersions.THIRD_RULES)) {
-            send(peer, new StorageFrame(kind, key.id, instance, payload));
+          } else if (links.sendFrame(
+              peer, new StorageFrame(kind, key.id, instance, payload).encode())) {
+            loop.schedule(() -> expire(key), TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
           } else {
             answer.complete(
                 new StorageFrame(StorageFrame.Kind.ANSWER, key.id, Long.MAX_VALUE, new byte[0]));
           }
         });
-    return answer
-        .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .whenComplete((frame, failure) -> pending.remove(key));
+    return answer.whenComplete((frame, failure) -> pending.remove(key));
   }
 
-  /** Fails the open questions, and those that follow. */
+  private void expire(Key key) {
+    CompletableFuture<StorageFrame> unanswered = pending.get(key);
+    if (unanswered != null) {
+      unanswered.cancel(false);
+    }
+  }
+
+  /** Fails the open questions, and those that follow until a peer connects. */
   void abandon() {
     connected.clear();
     pending.values().forEach(answer -> answer.cancel(false));
   }
 
-  private void send(int peer, StorageFrame frame) {
-    links.send(peer, frame.encode());
-    links.flush();
-  }
-
-  @Override
-  public void onMessage(int peer, byte[] message) {
+  /** Returns false for a message that is no frame, or one that nobody wants. */
+  boolean onMessage(int peer, byte[] message) {
     StorageFrame frame = StorageFrame.decode(message);
-    if ((frame == null || !take(peer, frame)) && next.isPresent()) {
-      next.get().onMessage(peer, message);
-    }
+    return frame != null && take(peer, frame);
   }
 
   private boolean take(int peer, StorageFrame frame) {
@@ -134,26 +116,17 @@ final class StorageLinks implements LinkHandler {
                 loop.schedule(
                     () -> {
                       working.merge(peer, -1, Integer::sum);
-                      send(peer, answer);
+                      links.sendFrame(peer, answer.encode());
                     },
-                    PAUSE_MILLIS + (answer.payload().length >> 15),
-                    TimeUnit.MILLISECONDS));
+                    TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS + (answer.payload().length >> 15))));
     return true;
   }
 
-  @Override
-  public void onReadComplete() {
-    next.ifPresent(LinkHandler::onReadComplete);
-  }
-
-  @Override
-  public void onConnected(int peer) {
+  void onConnected(int peer) {
     connected.add(peer);
-    next.ifPresent(handler -> handler.onConnected(peer));
   }
 
-  @Override
-  public void onDisconnected(int peer) {
+  void onDisconnected(int peer) {
     connected.remove(peer);
     pending.forEach(
         (key, answer) -> {
@@ -161,6 +134,5 @@ final class StorageLinks implements LinkHandler {
             answer.cancel(false);
           }
         });
-    next.ifPresent(handler -> handler.onDisconnected(peer));
   }
 }

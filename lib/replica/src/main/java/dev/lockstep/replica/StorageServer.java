@@ -1,6 +1,5 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.crypto.ReplicaSigner;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Digest;
@@ -46,12 +45,10 @@ final class StorageServer implements StorageLinks.Answers {
   private final Executor reader;
   private volatile Decisions decisions = instance -> null;
 
-  StorageServer(
-      ServiceReplica.Builder given, ProtocolLoop protocol, FreeSpace space, Executor reader) {
-    pieces =
-        given.settings.data().map(data -> new StoredPieces(data, given.cluster.clusterDigest()));
-    domains = given.cluster.domains();
-    signer = new ReplicaSigner(given.credentials);
+  StorageServer(ReplicaSetup given, ProtocolLoop protocol, FreeSpace space, Executor reader) {
+    pieces = given.data().map(data -> new StoredPieces(data, given.domains().founding()));
+    domains = given.domains();
+    signer = given.signer();
     this.protocol = protocol;
     this.space = space;
     this.reader = reader;

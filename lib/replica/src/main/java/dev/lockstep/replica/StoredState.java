@@ -2,14 +2,12 @@ package dev.lockstep.replica;
 
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Snapshot;
-import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.storage.CheckpointManifest;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.EffectDigest;
-import dev.lockstep.storage.rolling.DiskIndexes;
-import dev.lockstep.storage.rolling.HeapIndex;
+import dev.lockstep.storage.Environment;
 import dev.lockstep.storage.rolling.Index;
 import dev.lockstep.storage.rolling.Pieces;
 import dev.lockstep.storage.rolling.RollingContent;
@@ -21,7 +19,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -40,6 +37,7 @@ final class StoredState implements Recoverable {
 
   private final int self;
   private final Recoverable service;
+  private final Environment environment;
   private final RollingStore store;
   private final boolean onDisk;
   private final Index index;
@@ -48,19 +46,16 @@ final class StoredState implements Recoverable {
 
   /** Opens the index; the log's lock must be held. */
   StoredState(
-      ReplicaHost host, Recoverable service, ReplicaSettings settings, CheckpointStore checkpoints)
+      ReplicaSetup given, Environment environment, RollingStore store, CheckpointStore checkpoints)
       throws IOException {
-    self = settings.id();
-    this.service = service;
-    store = host.store();
-    onDisk = host.isStoreOnDisk();
+    self = given.self();
+    service = given.state();
+    this.environment = environment;
+    this.store = store;
+    onDisk = given.isStoreOnDisk();
     Pieces pieces = checkpoints.share();
-    Path folder = onDisk ? settings.data().orElseGet(host::directory).resolve("index") : null;
-    index =
-        folder == null
-            ? new HeapIndex()
-            : DiskIndexes.find().open(folder, settings.storeCacheBytes());
-    queue = new SegmentQueue(index, pieces, CheckpointManifest.PIECE_BYTES, this::onApplied);
+    index = given.openIndex();
+    queue = new SegmentQueue(index, pieces, checkpoints.pieceSize(), this::onApplied);
   }
 
   /**
@@ -69,6 +64,7 @@ final class StoredState implements Recoverable {
   void start(CheckpointThread thread, Consumer<String> onFatal) {
     store.attach(
         queue,
+        environment,
         task -> thread.later("writing a segment", task::run),
         failure -> {
           LOG.error("replica {}: its store failed", self, failure);
@@ -93,20 +89,20 @@ final class StoredState implements Recoverable {
   }
 
   private void onApplied(long done, long total) {
-    if (System.nanoTime() - toldAt > NEWS_NANOS || done == total) {
-      toldAt = System.nanoTime();
+    if (environment.nanoTime() - toldAt > NEWS_NANOS || done == total) {
+      toldAt = environment.nanoTime();
       LOG.info("replica {}: applied {} of {} MiB of segments to its index", self, done, total);
     }
   }
 
   /** Takes up a checkpoint, which may be forged. On the service's thread. */
   void restore(CheckpointReader checkpoint) throws IOException {
-    toldAt = System.nanoTime();
+    toldAt = environment.nanoTime();
     CheckpointManifest manifest = checkpoint.manifest();
     if (RollingContent.isRolling(checkpoint.content())) {
       store.restore(manifest.instance(), manifest.pieces(), service::restore);
     } else {
-      restore(StepLog.content(checkpoint, LOG));
+      restore(StepLog.content(checkpoint, LOG, environment::nanoTime));
     }
   }
 

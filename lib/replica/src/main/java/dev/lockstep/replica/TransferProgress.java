@@ -4,6 +4,7 @@ import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.transfer.TransferStatus;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,13 +14,15 @@ final class TransferProgress {
   private static final long PERIOD = TimeUnit.SECONDS.toNanos(5);
 
   private final int self;
+  private final LongSupplier clock;
   private boolean running;
   private boolean proved;
   private long since;
   private long nextLine;
   private long bytes;
 
-  TransferProgress(int self) {
+  TransferProgress(int self, LongSupplier clock) {
+    this.clock = clock;
     this.self = self;
   }
 
@@ -33,7 +36,7 @@ final class TransferProgress {
         running = true;
         proved = false;
         bytes = 0;
-        since = System.nanoTime();
+        since = clock.getAsLong();
         nextLine = since + PERIOD;
         LOG.info(
             "replica {} instance {}: too far behind the other replicas' logs; starting"
@@ -71,8 +74,8 @@ final class TransferProgress {
           proved ? "state transfer complete" : "state transfer no longer needed",
           millis(),
           bytes);
-    } else if (System.nanoTime() >= nextLine) {
-      nextLine = System.nanoTime() + PERIOD;
+    } else if (clock.getAsLong() >= nextLine) {
+      nextLine = clock.getAsLong() + PERIOD;
       LOG.info(
           "replica {} instance {}: state transfer of instance {} from replica {}: {}, {} of {}"
               + " pieces, {} bytes in {} ms",
@@ -89,6 +92,6 @@ final class TransferProgress {
   }
 
   private long millis() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
+    return TimeUnit.NANOSECONDS.toMillis(clock.getAsLong() - since);
   }
 }

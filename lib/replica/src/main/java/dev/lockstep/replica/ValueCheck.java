@@ -3,6 +3,7 @@ package dev.lockstep.replica;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.SortedStore;
 import dev.lockstep.api.StoredValues;
+import dev.lockstep.storage.Environment;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -40,7 +41,9 @@ final class ValueCheck {
   /** Names the first entry that is read otherwise. Nothing may be executed meanwhile. */
   Optional<String> run(SortedStore store) {
     StepLog checked =
-        new StepLog(done -> LOG.info("reading {} of {} stored entries", done, store.size()));
+        new StepLog(
+            Environment.SYSTEM::nanoTime,
+            done -> LOG.info("reading {} of {} stored entries", done, store.size()));
     store.scan(
         null,
         null,

@@ -1,16 +1,16 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.config.ClusterConfig;
-import dev.lockstep.crypto.ReplicaSigner;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.Statements;
+import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.BackupRequest.Answer;
 import dev.lockstep.storage.BackupRequest.Stage;
+import dev.lockstep.storage.Environment;
 import dev.lockstep.storage.Vouchers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,7 +24,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -46,7 +45,8 @@ final class Vouching {
 
   private final int self;
   private final Path data;
-  private final ClusterConfig cluster;
+  private final Domains domains;
+  private final Environment environment;
   private final Signer signer;
   private final Verifier verifier;
   private final CoreAccess core;
@@ -55,16 +55,17 @@ final class Vouching {
 
   /** The obstacle is asked again and again, and ends the attempt with its reason. */
   Vouching(
-      ServiceReplica.Builder given,
-      Verifier verifier,
+      ReplicaSetup given,
+      Environment environment,
       CoreAccess core,
       StorageLinks links,
       Supplier<Optional<String>> obstacle) {
-    self = given.settings.id();
-    data = given.settings.data().orElseThrow();
-    cluster = given.cluster;
-    signer = new ReplicaSigner(given.credentials);
-    this.verifier = verifier;
+    self = given.self();
+    data = given.data().orElseThrow();
+    domains = given.domains();
+    signer = given.signer();
+    verifier = given.verifier();
+    this.environment = environment;
     this.core = core;
     this.links = links;
     this.obstacle = obstacle;
@@ -97,8 +98,8 @@ final class Vouching {
     long before = core.lastDelivered();
     rest();
     long pace = core.lastDelivered() - before;
-    long began = System.nanoTime();
-    while (core.isTakingCheckpoint() && System.nanoTime() - began < PATIENCE_NANOS) {
+    long began = environment.nanoTime();
+    while (core.isTakingCheckpoint() && environment.nanoTime() - began < PATIENCE_NANOS) {
       rest();
     }
     if (links.connected().size() < core.protocol().view().faults()) {
@@ -108,7 +109,7 @@ final class Vouching {
   }
 
   private void rest() throws IOException {
-    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+    environment.sleep(POLL_MILLIS);
     Optional<String> reason = obstacle.get();
     if (reason.isPresent()) {
       throw new IOException(reason.get());
@@ -126,7 +127,7 @@ final class Vouching {
 
     /** Empty if another instance may do better. */
     Optional<Answer> run() throws IOException {
-      long began = System.nanoTime();
+      long began = environment.nanoTime();
       links.connected().stream().filter(core.protocol().view()::contains).forEach(this::ask);
       rest();
       collect();
@@ -139,9 +140,10 @@ final class Vouching {
       signed
           .computeIfAbsent(own.get(), any -> new TreeMap<>())
           .put(self, signer.sign(statement(own.get())));
-      long deadline = System.nanoTime() + PATIENCE_NANOS + 3 * (System.nanoTime() - began);
+      long deadline =
+          environment.nanoTime() + PATIENCE_NANOS + 3 * (environment.nanoTime() - began);
       Optional<Answer> answer = judge(own.get(), view);
-      while (answer.isEmpty() && !asked.isEmpty() && System.nanoTime() - deadline < 0) {
+      while (answer.isEmpty() && !asked.isEmpty() && environment.nanoTime() - deadline < 0) {
         rest();
         collect();
         answer = judge(own.get(), view);
@@ -160,7 +162,7 @@ final class Vouching {
 
     private Optional<Digest> ownHash() throws IOException {
       long last = core.lastDelivered();
-      long movedAt = System.nanoTime();
+      long movedAt = environment.nanoTime();
       if (instance > last) {
         core.takeCheckpointFrom(instance);
       }
@@ -168,8 +170,8 @@ final class Vouching {
         rest();
         if (core.lastDelivered() > last) {
           last = core.lastDelivered();
-          movedAt = System.nanoTime();
-        } else if (last < instance && System.nanoTime() - movedAt > PATIENCE_NANOS) {
+          movedAt = environment.nanoTime();
+        } else if (last < instance && environment.nanoTime() - movedAt > PATIENCE_NANOS) {
           throw new IOException("the group has no quorum");
         }
       }
@@ -188,7 +190,7 @@ final class Vouching {
     }
 
     private void collect() {
-      Map.copyOf(asked)
+      new TreeMap<>(asked)
           .forEach(
               (peer, answer) -> {
                 if (answer.isDone()) {
@@ -213,7 +215,7 @@ final class Vouching {
     }
 
     private byte[] statement(Digest hash) {
-      return Statements.state(cluster.domains().at(instance), instance, hash);
+      return Statements.state(domains.at(instance), instance, hash);
     }
 
     private Optional<Answer> judge(Digest own, View view) throws IOException {

@@ -17,6 +17,7 @@ import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.storage.Environment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -69,7 +70,7 @@ class CheckpointHostTest {
         0,
         in,
         new ReplicaCounters(0),
-        Thread::new,
+        Environment.SYSTEM,
         Runnable::run,
         this::onProtocolLoop,
         new CheckpointEvents() {
@@ -260,7 +261,8 @@ class CheckpointHostTest {
             throw new IOException("no state of mine");
           }
         };
-    assertThat(StartCheckpoint.restore(0, store, service).instance()).isEqualTo(4);
+    assertThat(StartCheckpoint.restore(0, System::nanoTime, store, service).instance())
+        .isEqualTo(4);
     assertThat(tried).containsExactly("bad", "good");
     // Nothing is dropped: another service, started by mistake, must not cost anything.
     assertThat(store.instances()).containsExactly(8L, 4L);
@@ -268,12 +270,15 @@ class CheckpointHostTest {
             () ->
                 StartCheckpoint.restore(
                     0,
+                    System::nanoTime,
                     store,
                     (checkpoint, time) -> {
                       throw new IOException("not " + checkpoint.manifest().instance());
                     }))
         .hasMessage("not 8");
-    assertThat(StartCheckpoint.restore(0, CheckpointStore.inMemory(Digest.ZERO), (c, t) -> {}))
+    assertThat(
+            StartCheckpoint.restore(
+                0, System::nanoTime, CheckpointStore.inMemory(Digest.ZERO), (c, t) -> {}))
         .isNull();
   }
 
@@ -440,10 +445,9 @@ class CheckpointHostTest {
             null,
             1 << 20,
             new ReplicaCounters(0),
-            Thread::new,
+            Environment.SYSTEM,
             results -> {},
-            told::add,
-            System::nanoTime);
+            told::add);
     executor.start();
     ClientId client = new ClientId(0, 1);
     Request read = new Request(Request.Kind.UNORDERED, client, 0, 1, Bytes.EMPTY, Bytes.EMPTY);

@@ -73,6 +73,11 @@ class DiskLogTest {
           @Override
           public void onFailure(Throwable cause) {}
         };
-    return new DiskLog(0, folder, Durability.DURABLE, CLUSTER, unheard, null);
+    return new DiskLog(
+        folder,
+        DiskLog.config(0, Durability.DURABLE, CLUSTER),
+        CLUSTER.view().window(),
+        unheard,
+        null);
   }
 }

@@ -16,6 +16,7 @@ import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.CommandMarker;
 import dev.lockstep.storage.EffectFiles;
+import dev.lockstep.storage.Environment;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -100,10 +101,9 @@ class EffectCheckTest {
               service instanceof Replier own ? own : null,
               1000,
               new ReplicaCounters(new int[] {0}),
-              Thread::new,
+              Environment.SYSTEM,
               heard::addAll,
-              heard::add,
-              System::nanoTime);
+              heard::add);
       executor.observe(new EffectDigests(service, null, check::check), CommandMarker.inMemory());
       executor.start();
       try {

@@ -49,19 +49,19 @@ class EveryThreadTest {
       ClusterConfig.builder("one").local(KEYS).faults(0).tls(false).build();
 
   /** What makes each of a replica's threads fail. */
-  private static final Map<String, Consumer<ReplicaAssembly>> KILLS =
+  private static final Map<String, Consumer<ReplicaServer>> KILLS =
       new HashMap<>(
           Map.of(
               "protocol", parts -> die(parts, EventLoopGroup.class, "threads", "protocolLoops"),
               "clients", parts -> die(parts, EventLoopGroup.class, "threads", "clientLoops"),
               "strangers", parts -> die(parts, EventLoopGroup.class, "threads", "strangerLoops"),
-              "reader", parts -> die(parts, Executor.class, "threads", "reader"),
+              "reader", parts -> die(parts, Executor.class, "parts", "reader"),
               "signatures", EveryThreadTest::dieOfJob,
               "checkpoint",
-                  parts -> die(parts, Executor.class, "checkpoints", "thread", "executor"),
+                  parts -> die(parts, Executor.class, "parts", "checkpoints", "thread", "executor"),
               "admin", parts -> die(parts, Executor.class, "admin", "server", "workers"),
               "service", EveryThreadTest::dieOfQuery,
-              "log", parts -> threads("lockstep-log-0").forEach(Thread::interrupt)));
+              "log", parts -> threads("lockstep-0-log").forEach(Thread::interrupt)));
 
   static {
     for (String name : List.of("scrub", "summary", "probe", "renewal")) {
@@ -97,7 +97,7 @@ class EveryThreadTest {
         .start();
   }
 
-  private static Object field(Object of, String... path) {
+  static Object field(Object of, String... path) {
     try {
       for (String name : path) {
         Field field = of.getClass().getDeclaredField(name);
@@ -110,7 +110,7 @@ class EveryThreadTest {
     }
   }
 
-  private static void die(ReplicaAssembly parts, Class<? extends Executor> type, String... path) {
+  private static void die(ReplicaServer parts, Class<? extends Executor> type, String... path) {
     type.cast(field(parts, path))
         .execute(
             () -> {
@@ -119,15 +119,15 @@ class EveryThreadTest {
   }
 
   /** Of nothing that could be verified. */
-  private static void dieOfJob(ReplicaAssembly parts) {
-    ((SignatureWorker) field(parts, "signatures"))
+  private static void dieOfJob(ReplicaServer parts) {
+    ((SignatureWorker) field(parts, "parts", "signatures"))
         .submit(List.of(new SignatureWorker.Job(0, null, new byte[0])));
   }
 
-  private static void dieOfQuery(ReplicaAssembly parts) {
+  private static void dieOfQuery(ReplicaServer parts) {
     ClientId client = new ClientId(0, 1);
     Request read = new Request(Request.Kind.UNORDERED, client, 1, 1, Bytes.EMPTY, Bytes.EMPTY);
-    ((ServiceExecutor) field(parts, "executor"))
+    ((ServiceExecutor) field(parts, "parts", "executor"))
         .submit(List.of(new ServiceWork.Query(client, read, 0)));
   }
 
@@ -175,8 +175,7 @@ class EveryThreadTest {
       assertThat(reason)
           .contains(
               switch (thread) {
-                case "log" -> "the log failed";
-                case "scrub", "summary", "probe", "renewal" -> "it was interrupted";
+                case "log", "scrub", "summary", "probe", "renewal" -> "it was interrupted";
                 case "signatures" -> "a signature could not be";
                 default -> "for the test";
               });
@@ -197,7 +196,11 @@ class EveryThreadTest {
     try (ServiceReplica replica = start()) {
       // Those that begin with their first task.
       for (String lazy :
-          List.of("threads reader", "checkpoints thread executor", "threads clientLoops")) {
+          List.of(
+              "parts reader",
+              "parts signatures thread",
+              "parts checkpoints thread executor",
+              "threads clientLoops")) {
         ((Executor) field(replica.parts, lazy.split(" "))).execute(() -> {});
       }
       ask(replica, "/live");

@@ -14,6 +14,7 @@ import dev.lockstep.replica.ServiceWork.Query;
 import dev.lockstep.replica.ServiceWork.Read;
 import dev.lockstep.replica.ServiceWork.Result;
 import dev.lockstep.replica.ServiceWork.Throttled;
+import dev.lockstep.storage.SystemEnvironment;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -63,10 +64,14 @@ class ExpensiveReadsTest {
           null,
           1 << 20,
           new ReplicaCounters(0),
-          Thread::new,
+          new SystemEnvironment() {
+            @Override
+            public long nanoTime() {
+              return clock.get();
+            }
+          },
           results::addAll,
-          reason -> {},
-          clock::get);
+          reason -> {});
 
   private static Query read(long sequence) {
     return new Query(

@@ -6,11 +6,6 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.api.Snapshot;
-import dev.lockstep.network.NetworkCounters;
-import dev.lockstep.network.NetworkLimits;
-import dev.lockstep.network.PeerLinks;
-import dev.lockstep.network.Transports;
-import dev.lockstep.network.wire.GroupId;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Digest;
@@ -33,10 +28,11 @@ import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.RequestIntake.Incoming;
 import dev.lockstep.storage.CheckpointStore;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.netty.channel.EventLoopGroup;
+import dev.lockstep.storage.Environment;
+import dev.lockstep.storage.SystemEnvironment;
+import dev.lockstep.storage.TaskQueue;
 import java.io.InputStream;
-import java.time.Instant;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -148,15 +144,43 @@ class ProtocolLoopTest {
       View.genesis(
           View.Mode.CRASH, 1, List.of(1), 0, Limits.defaults(View.RequestAuthentication.SIGNED));
   private final TestLoop turns = new TestLoop();
-  private final EventLoopGroup strangers = Transports.loops(1, "strangers");
+  private final Environment environment =
+      new SystemEnvironment() {
+        @Override
+        public TaskQueue queue(String name) {
+          return new ReplicaThreads.LoopQueue(turns.loop());
+        }
+
+        @Override
+        public long wallMicros() {
+          clockReadings++;
+          return super.wallMicros();
+        }
+      };
   private final AtomicLong freeBytes = new AtomicLong(Long.MAX_VALUE);
   private final FreeSpace space = new FreeSpace(0, freeBytes::get, command -> false);
   private final FailStop failStop = new FailStop(0, () -> {});
   private final ReplicaCounters counters = new ReplicaCounters(0);
   private final ClientRoutes routes = new ClientRoutes();
+
+  /** Only the clients are there. */
+  private final Links links =
+      (Links)
+          Proxy.newProxyInstance(
+              Links.class.getClassLoader(),
+              new Class<?>[] {Links.class},
+              (self, method, given) -> {
+                if (method.getName().equals("reply")) {
+                  routes.reply((ClientId) given[0], (Message.ToClient) given[1], null);
+                } else if (method.getName().equals("flush")) {
+                  routes.flush();
+                }
+                return null;
+              });
+
   private final WithholdingLog log = new WithholdingLog();
   private final ProtocolLoop protocol =
-      new ProtocolLoop(0, turns.loop(), view, counters, failStop, space, this::readWallClock);
+      new ProtocolLoop(0, environment, links, view, counters, failStop, space);
   private int clockReadings;
   private final ServiceExecutor executor;
   private final SignatureWorker signatures;
@@ -174,46 +198,28 @@ class ProtocolLoopTest {
             null,
             1 << 20,
             counters,
-            Thread::new,
+            Environment.SYSTEM,
             results -> turns.loop().execute(() -> protocol.onResults(results)),
-            failStop::stop,
-            System::nanoTime);
-    signatures = new SignatureWorker(Thread::new, CREDULOUS, protocol::onChecked, protocol::halt);
+            failStop::stop);
+    signatures =
+        new SignatureWorker(Environment.SYSTEM, CREDULOUS, protocol::onChecked, protocol::halt);
     checkpoints =
         new CheckpointHost(
             0,
             CheckpointStore.inMemory(Digest.ZERO),
             counters,
-            Thread::new,
+            Environment.SYSTEM,
             Runnable::run,
             turns.loop(),
             protocol,
             new ReadBack(null),
             failStop::stop);
-    // Never started: nobody listens, and what is sent is dropped.
-    PeerLinks peers =
-        new PeerLinks(
-            turns.loop(),
-            strangers,
-            new PeerLinks.Config(
-                0,
-                new GroupId(Digest.ZERO, Digest.ZERO),
-                () -> 0,
-                "127.0.0.1",
-                0,
-                List.of(),
-                null,
-                null,
-                NetworkLimits.forPeers()),
-            protocol,
-            new NetworkCounters());
+
     ports =
         new LoopPorts(
             0,
             protocol,
-            peers,
-            null,
-            routes,
+            links,
             executor,
             false,
             Bytes::new,
@@ -236,7 +242,6 @@ class ProtocolLoopTest {
     executor.end();
     signatures.end();
     checkpoints.end();
-    strangers.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
   private void start() {
@@ -258,11 +263,6 @@ class ProtocolLoopTest {
     turns.run();
   }
 
-  private Instant readWallClock() {
-    clockReadings++;
-    return Instant.now();
-  }
-
   /** A pause of the process within a turn must not leave a lease with the time from before it. */
   @Test
   void leasesNeverUseTheTimeAtWhichTheTurnBegan() {
@@ -275,7 +275,7 @@ class ProtocolLoopTest {
     protocol.onRequests(
         List.of(new Incoming(ALICE, new Message.ClientRequest(read, LeasedReply.asking(0)))));
     assertThat(clockReadings).isEqualTo(before + 1);
-    protocol.onMessage(1, Codec.encode(new LeaseMessage(LeaseMessage.Step.ASK, 0, 0, 1, 1)));
+    protocol.onMessage(1, new LeaseMessage(LeaseMessage.Step.ASK, 0, 0, 1, 1));
     assertThat(clockReadings).isEqualTo(before + 2);
   }
 
@@ -412,18 +412,6 @@ class ProtocolLoopTest {
     protocol.onRequests(List.of(open(1)));
     turns.run();
     assertThat(log.tickets).isNotEmpty();
-  }
-
-  @Test
-  void whatIsNoMessageOfAReplicaIsCounted() {
-    start();
-    protocol.onMessage(0, new byte[] {1, 2, 3});
-    protocol.onMessage(0, Codec.encode(open(1).request()));
-    turns.run();
-    SimpleMeterRegistry metrics = new SimpleMeterRegistry();
-    counters.bindTo(metrics);
-    assertThat(metrics.get("lockstep.peer.bad.messages").functionCounter().count()).isEqualTo(2);
-    assertThat(failStop.reasonOrNull()).isNull();
   }
 
   @Test

@@ -17,6 +17,7 @@ import dev.lockstep.replica.ServiceWork.Executed;
 import dev.lockstep.replica.ServiceWork.Query;
 import dev.lockstep.replica.ServiceWork.Result;
 import dev.lockstep.replica.ServiceWork.Work;
+import dev.lockstep.storage.Environment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,10 +92,9 @@ class QuickServiceTest {
             replier,
             1 << 24,
             new ReplicaCounters(0),
-            Thread::new,
+            Environment.SYSTEM,
             done::addAll,
-            why -> {},
-            System::nanoTime);
+            why -> {});
     made.start();
     started.add(made);
     return made;

@@ -24,6 +24,7 @@ import dev.lockstep.replica.ServiceWork.Result;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.CheckpointWriter;
+import dev.lockstep.storage.Environment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -101,10 +102,9 @@ class ServiceExecutorTest {
           null,
           1 << 20,
           new ReplicaCounters(0),
-          Thread::new,
+          Environment.SYSTEM,
           done::add,
-          fatal::add,
-          System::nanoTime);
+          fatal::add);
 
   @AfterEach
   void end() throws InterruptedException {
@@ -200,7 +200,7 @@ class ServiceExecutorTest {
             0,
             CheckpointStore.inMemory(Digest.ZERO),
             new ReplicaCounters(0),
-            Thread::new,
+            Environment.SYSTEM,
             Runnable::run,
             Runnable::run,
             null,
@@ -310,10 +310,9 @@ class ServiceExecutorTest {
               null,
               100,
               new ReplicaCounters(0),
-              Thread::new,
+              Environment.SYSTEM,
               done::add,
-              fatal::add,
-              System::nanoTime);
+              fatal::add);
       other.start();
       other.submit(List.of(new Batch(new Delivery(1, 1, Digest.ZERO, 0, 0, requests))));
       List<Result> results = done.poll(20, TimeUnit.SECONDS);

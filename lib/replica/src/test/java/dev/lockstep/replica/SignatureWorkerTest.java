@@ -7,6 +7,7 @@ import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.replica.SignatureWorker.Job;
+import dev.lockstep.storage.Environment;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -21,7 +22,7 @@ class SignatureWorkerTest {
   /** A signature is its statement. */
   private final SignatureWorker worker =
       new SignatureWorker(
-          Thread::new,
+          Environment.SYSTEM,
           new Verifier() {
             @Override
             public boolean replica(int replica, byte[] statement, Bytes signature) {
@@ -66,7 +67,7 @@ class SignatureWorkerTest {
 
   @Test
   void whateverASignatureThrowsStopsTheReplica() throws InterruptedException {
-    SignatureWorker broken = new SignatureWorker(Thread::new, null, done::add, fatal::add);
+    SignatureWorker broken = new SignatureWorker(Environment.SYSTEM, null, done::add, fatal::add);
     broken.submit(List.of(job(1, 1, 1)));
     assertThat(fatal.poll(20, TimeUnit.SECONDS)).contains("NullPointerException");
     assertThat(done).isEmpty();

@@ -3,7 +3,7 @@ package dev.lockstep.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.api.MessageContext;
-import dev.lockstep.api.Recoverable;
+import dev.lockstep.api.Service;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.api.SortedStore;
 import dev.lockstep.config.ClusterConfig;
@@ -12,6 +12,7 @@ import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.storage.CheckpointManifest;
 import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.storage.Environment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -27,8 +28,18 @@ class StoredStateTest {
 
   private int batches;
 
-  private final Recoverable service =
-      new Recoverable() {
+  private final Service service =
+      new Service() {
+        @Override
+        public byte[] executeOrdered(byte[] command, MessageContext context) {
+          return command;
+        }
+
+        @Override
+        public byte[] executeUnordered(byte[] query, MessageContext context) {
+          return query;
+        }
+
         @Override
         public Snapshot snapshot() {
           int now = batches;
@@ -49,9 +60,15 @@ class StoredStateTest {
     ReplicaHost host = ReplicaHost.primary(cluster, settings, keys.replicas().get(0));
     SortedStore store = host.store();
     CheckpointStore checkpoints = CheckpointStore.inMemory(cluster.clusterDigest());
-    StoredState state = new StoredState(host, service, settings, checkpoints);
+    StoredState state =
+        new StoredState(
+            new BuilderSetup(
+                ServiceReplica.builder(cluster, settings, keys.replicas().get(0), service)),
+            Environment.SYSTEM,
+            host.store(),
+            checkpoints);
     List<String> failures = new CopyOnWriteArrayList<>();
-    CheckpointThread thread = new CheckpointThread(0, Thread::new, failures::add);
+    CheckpointThread thread = new CheckpointThread(0, Environment.SYSTEM, failures::add);
     state.start(thread, failures::add);
 
     TentativeBatches tentative = new TentativeBatches(state);

@@ -2,7 +2,9 @@ package dev.lockstep.storage;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * {@link LogMode#ASYNC} and {@link LogMode#MEMORY}: the owner's thread writes, and what it wrote
@@ -23,13 +25,17 @@ final class BackgroundForce implements LogWriter {
   private final LogMonitor monitor;
   private final LogAppender appender;
   private final LogForce force;
-  private final LogTruncation truncation;
+  private final LongSupplier clock;
+  private final Alarm alarm;
   private final Consumer<Throwable> onFailure;
 
   /** Everything is forced after each interval, not only when it is much. */
   private final boolean forcesAll;
 
   private final long intervalMillis;
+
+  /** When the interval ends. */
+  private long ringsAt;
 
   /**
    * @param onFailure ends the log; any thread
@@ -39,12 +45,15 @@ final class BackgroundForce implements LogWriter {
       LogMonitor monitor,
       LogAppender appender,
       LogForce force,
-      LogTruncation truncation,
+      LongSupplier clock,
+      Alarm alarm,
       Consumer<Throwable> onFailure) {
     this.monitor = monitor;
     this.appender = appender;
     this.force = force;
-    this.truncation = truncation;
+    this.clock = clock;
+    this.alarm = alarm;
+    ringsAt = clock.getAsLong();
     this.onFailure = onFailure;
     forcesAll = config.mode() == LogMode.ASYNC;
     intervalMillis =
@@ -66,22 +75,25 @@ final class BackgroundForce implements LogWriter {
       onFailure.accept(e);
       return monitor.confirmed();
     }
-    return monitor.writtenAndCounts(items, appender.lastOrdinal(), appender.writtenBytes());
+    long confirmed =
+        monitor.writtenAndCounts(items, appender.lastOrdinal(), appender.writtenBytes());
+    if (monitor.isForceDue(false)) {
+      alarm.wakeIn(0);
+    }
+    return confirmed;
   }
 
   @Override
-  public void run() throws IOException, InterruptedException {
-    LogMonitor.Step step;
-    do {
-      step = monitor.awaitForce(intervalMillis, forcesAll);
-      if (step == LogMonitor.Step.END) {
-        return;
-      } else if (step == LogMonitor.Step.LOOK) {
-        force.checkPresence();
-      } else {
-        force.force();
-      }
-      truncation.runIfWanted();
-    } while (step != LogMonitor.Step.FORCE_AND_END);
+  public void work() throws IOException {
+    long now = clock.getAsLong();
+    if (now - ringsAt >= 0) {
+      ringsAt = now + TimeUnit.MILLISECONDS.toNanos(intervalMillis);
+      alarm.wakeIn(ringsAt - now);
+    }
+    if (monitor.isForceDue(forcesAll)) {
+      force.force();
+    } else {
+      force.checkPresence();
+    }
   }
 }

@@ -116,12 +116,12 @@ final class CheckpointFile {
   /** A piece, or null if it is not what the manifest says. */
   static byte[] readPiece(DiskFile file, CheckpointManifest manifest, int index)
       throws IOException {
-    byte[] piece = read(file, offset(index), manifest.pieceBytes(index)).array();
+    byte[] piece = read(file, offset(manifest, index), manifest.pieceBytes(index)).array();
     return Digest.hash(piece).equals(manifest.pieces().get(index)) ? piece : null;
   }
 
-  static long offset(int index) {
-    return CONTENT + (long) index * CheckpointManifest.PIECE_BYTES;
+  static long offset(CheckpointManifest manifest, int index) {
+    return CONTENT + (long) index * manifest.pieceSize();
   }
 
   /** What lies behind the end of the file reads as zeros. */

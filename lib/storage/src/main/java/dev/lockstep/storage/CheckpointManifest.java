@@ -19,16 +19,18 @@ import java.util.List;
  * bytes  head
  * i64    total bytes of the content
  * i32    number of pieces, then the SHA-256 digest of each
+ * i32    size of a piece, only if that is less than {@link #PIECE_BYTES}, as in the simulator
  * </pre>
  *
  * @param instance of which the checkpoint holds the state after its delivery
  * @param head the protocol's part, opaque here (what of it differs between correct replicas, such
  *     as certificates, is for the protocol to say)
  * @param totalBytes length of the content, the service's part
- * @param pieces digests of the pieces of {@link #PIECE_BYTES} that the content is cut into; the
- *     last may be shorter
+ * @param pieces digests of the pieces that the content is cut into; the last may be shorter
+ * @param pieceSize in bytes
  */
-public record CheckpointManifest(long instance, Bytes head, long totalBytes, List<Digest> pieces) {
+public record CheckpointManifest(
+    long instance, Bytes head, long totalBytes, List<Digest> pieces, int pieceSize) {
   /** Size of a piece: what is verified, read and sent at once. */
   public static final int PIECE_BYTES = CodecLimits.PIECE_BYTES;
 
@@ -46,7 +48,9 @@ public record CheckpointManifest(long instance, Bytes head, long totalBytes, Lis
         || totalBytes < 0
         || head.length() > HEAD_BYTES_MOST
         || pieces.size() > PIECES_MOST
-        || pieces.size() != (totalBytes + PIECE_BYTES - 1) / PIECE_BYTES) {
+        || pieceSize < 1
+        || pieceSize > PIECE_BYTES
+        || pieces.size() != (totalBytes + pieceSize - 1) / pieceSize) {
       throw new IllegalArgumentException(
           pieces.size()
               + " pieces and a head of "
@@ -58,9 +62,13 @@ public record CheckpointManifest(long instance, Bytes head, long totalBytes, Lis
     }
   }
 
+  public CheckpointManifest(long instance, Bytes head, long totalBytes, List<Digest> pieces) {
+    this(instance, head, totalBytes, pieces, PIECE_BYTES);
+  }
+
   /** Length of a piece in bytes. */
   public int pieceBytes(int index) {
-    return (int) Math.min(PIECE_BYTES, totalBytes - (long) index * PIECE_BYTES);
+    return (int) Math.min(pieceSize, totalBytes - (long) index * pieceSize);
   }
 
   /** Digest of instance and content, without the head: equal where services agree. */
@@ -74,8 +82,7 @@ public record CheckpointManifest(long instance, Bytes head, long totalBytes, Lis
   /** The hash of the whole state, which is equal on all correct replicas. */
   public Digest stateHash() throws LogException {
     try {
-      return CheckpointHead.manifest(
-              new Checkpoint(instance, head, totalBytes, pieces), PIECE_BYTES)
+      return CheckpointHead.manifest(new Checkpoint(instance, head, totalBytes, pieces), pieceSize)
           .hash();
     } catch (DecodeException e) {
       throw new LogException("the checkpoint at instance " + instance + " cannot be read", e);
@@ -94,6 +101,9 @@ public record CheckpointManifest(long instance, Bytes head, long totalBytes, Lis
     Encoder before = new Encoder().u8(VERSION).i64(instance).i32(head.length());
     Encoder after = new Encoder().i64(totalBytes).i32(pieces.size());
     pieces.forEach(after::digest);
+    if (pieceSize < PIECE_BYTES) {
+      after.i32(pieceSize);
+    }
     return List.of(before.toByteArray(), head.array(), after.toByteArray());
   }
 
@@ -108,9 +118,10 @@ public record CheckpointManifest(long instance, Bytes head, long totalBytes, Lis
     Bytes head = in.bytes(HEAD_BYTES_MOST, "head");
     long totalBytes = in.i64();
     List<Digest> pieces = in.list(PIECES_MOST, Digest.BYTES, "pieces", Decoder::digest);
+    int pieceSize = in.remaining() == 0 ? PIECE_BYTES : in.i32();
     in.end();
     try {
-      return new CheckpointManifest(instance, head, totalBytes, pieces);
+      return new CheckpointManifest(instance, head, totalBytes, pieces, pieceSize);
     } catch (IllegalArgumentException e) {
       throw in.refuse(e.getMessage());
     }

@@ -59,7 +59,7 @@ public final class CheckpointReceiver implements Closeable {
         present.set(index);
       }
     } else if (!has(index)) {
-      file.write(ByteBuffer.wrap(piece), CheckpointFile.offset(index));
+      file.write(ByteBuffer.wrap(piece), CheckpointFile.offset(manifest, index));
       boolean due;
       synchronized (this) {
         present.set(index);

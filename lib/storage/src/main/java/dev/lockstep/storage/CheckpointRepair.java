@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -91,7 +92,7 @@ public final class CheckpointRepair {
       store.files().putBack(digest, piece);
     } else if (piece != null) {
       try (DiskFile target = disk.open(file)) {
-        target.write(ByteBuffer.wrap(piece), CheckpointFile.offset(index));
+        target.write(ByteBuffer.wrap(piece), CheckpointFile.offset(checkpoint.manifest(), index));
         target.force();
       } catch (NoSuchFileException releasedMeanwhile) {
         return false;
@@ -102,13 +103,13 @@ public final class CheckpointRepair {
   }
 
   /** Reads all kept checkpoints and shared pieces once, and repairs what a peer has. */
-  public void check(Scrub scrub) throws IOException {
+  public void check(Scrub scrub, long seed) throws IOException {
     for (long instance : List.copyOf(store.kept())) {
       check(instance, scrub);
     }
     // In a new order each time, or a replica that restarts often would never reach the last ones.
     List<Digest> pieces = new ArrayList<>(store.files().referenced());
-    Collections.shuffle(pieces);
+    Collections.shuffle(pieces, new Random(seed));
     for (Digest digest : pieces) {
       byte[] piece = store.files().readOrRepair(digest);
       disk.evict(store.files().path(digest));

@@ -51,6 +51,7 @@ public final class CheckpointStore {
   private final Path directory;
   private final Digest cluster;
   private final PieceFiles files;
+  private int pieceSize = CheckpointManifest.PIECE_BYTES;
   private final Set<Long> kept = ConcurrentHashMap.newKeySet();
 
   /** Touches nothing: for offline reading. */
@@ -70,6 +71,12 @@ public final class CheckpointStore {
     CheckpointStore store = new CheckpointStore(Disk.SYSTEM, directory, cluster);
     List<Long> instances = store.instances();
     return instances.isEmpty() ? null : store.open(instances.get(0));
+  }
+
+  /** As {@link #readNewest}, for the checkpoint at this instance. */
+  public static CheckpointReader read(Path directory, Digest cluster, long instance)
+      throws IOException {
+    return new CheckpointStore(Disk.SYSTEM, directory, cluster).open(instance);
   }
 
   /**
@@ -114,6 +121,16 @@ public final class CheckpointStore {
       }
     }
     return files;
+  }
+
+  /** Cuts the checkpoints that it takes into pieces of this size. Call it before any is begun. */
+  public CheckpointStore withPieceSize(int bytes) {
+    pieceSize = bytes;
+    return this;
+  }
+
+  public int pieceSize() {
+    return pieceSize;
   }
 
   /** Whether {@link #share} was called. */
@@ -265,7 +282,9 @@ public final class CheckpointStore {
     try {
       BitSet present = new BitSet();
       long size = file.size();
-      for (int i = 0; i < manifest.pieces().size() && CheckpointFile.offset(i) < size; i++) {
+      for (int i = 0;
+          i < manifest.pieces().size() && CheckpointFile.offset(manifest, i) < size;
+          i++) {
         if (CheckpointFile.readPiece(file, manifest, i) != null) {
           present.set(i);
         }

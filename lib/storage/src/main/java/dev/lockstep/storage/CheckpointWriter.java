@@ -18,7 +18,7 @@ public final class CheckpointWriter implements Closeable {
   private final CheckpointStore store;
   private final long instance;
   private final DiskFile file;
-  private final byte[] piece = new byte[CheckpointManifest.PIECE_BYTES];
+  private final byte[] piece;
   private final List<Digest> digests = new ArrayList<>();
   private int filled;
   private long total;
@@ -29,6 +29,7 @@ public final class CheckpointWriter implements Closeable {
     this.store = store;
     this.instance = instance;
     this.file = file;
+    piece = new byte[store.pieceSize()];
   }
 
   /** Where the service writes its state; closing it does nothing. */
@@ -75,7 +76,7 @@ public final class CheckpointWriter implements Closeable {
     }
     store.files().retain(stored);
     digests.addAll(stored);
-    total += (long) stored.size() * CheckpointManifest.PIECE_BYTES;
+    total += (long) stored.size() * piece.length;
   }
 
   private void writePiece() throws IOException {
@@ -108,7 +109,7 @@ public final class CheckpointWriter implements Closeable {
     if (filled > 0) {
       writePiece();
     }
-    CheckpointManifest whole = new CheckpointManifest(instance, head, total, digests);
+    CheckpointManifest whole = new CheckpointManifest(instance, head, total, digests, piece.length);
     CheckpointFile.writeManifest(file, whole);
     file.force();
     file.close();

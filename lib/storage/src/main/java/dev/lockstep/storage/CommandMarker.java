@@ -6,12 +6,12 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.protocol.message.ClientId;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.RandomAccessFile;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -57,10 +57,15 @@ public final class CommandMarker {
 
   /** Replaces what an earlier process left. The lock of the directory's log must be held. */
   public static CommandMarker create(Path directory) throws IOException {
-    try (RandomAccessFile file = new RandomAccessFile(directory.resolve(FILE).toFile(), "rw")) {
+    try (FileChannel file =
+        FileChannel.open(
+            directory.resolve(FILE),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE)) {
       // Written first, so that a full disk fails here and not in a page fault.
-      file.write(ByteBuffer.allocate(BYTES).putInt(VERSION).array());
-      return new CommandMarker(file.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, BYTES));
+      new Disk.ChannelFile(file).write(ByteBuffer.allocate(BYTES).putInt(0, VERSION), 0);
+      return new CommandMarker(file.map(FileChannel.MapMode.READ_WRITE, 0, BYTES));
     }
   }
 

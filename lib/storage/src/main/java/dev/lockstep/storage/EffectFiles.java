@@ -1,14 +1,10 @@
 package dev.lockstep.storage;
 
 import java.io.Closeable;
-import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -20,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link EffectRecord}s of a data directory, each at a fixed offset. They are beside the log
- * because earlier releases refuse a log with unknown records. Thread-safe. It uses no channel,
- * since a service that interrupts its own thread would close one.
+ * because earlier releases refuse a log with unknown records. Thread-safe. It ignores interrupts,
+ * since a service that interrupts its own thread would close its channel.
  */
 @NullMarked
 public final class EffectFiles implements Closeable {
@@ -35,11 +31,10 @@ public final class EffectFiles implements Closeable {
   private volatile long neededFrom;
   private boolean closed;
 
-  // The open file. Knowing its length and position leaves one system call for each new instance.
-  private @Nullable RandomAccessFile file;
+  // The open file. Knowing its length leaves one system call for each new instance.
+  private @Nullable DiskFile file;
   private long number;
   private long length;
-  private long position;
 
   private EffectFiles(Path directory, boolean writable) {
     this.directory = directory;
@@ -78,13 +73,12 @@ public final class EffectFiles implements Closeable {
     if (!writable && !isOpenAt(instance) && !Files.exists(path(instance / RECORDS_PER_FILE))) {
       return null;
     }
-    RandomAccessFile in = seek(instance);
-    if (position + EffectRecord.BYTES > length) {
+    DiskFile in = fileOf(instance);
+    if (offset(instance) + EffectRecord.BYTES > length) {
       return null;
     }
     byte[] bytes = new byte[EffectRecord.BYTES];
-    in.readFully(bytes);
-    position += bytes.length;
+    in.read(ByteBuffer.wrap(bytes), offset(instance));
     return EffectRecord.decode(bytes, instance);
   }
 
@@ -104,9 +98,9 @@ public final class EffectFiles implements Closeable {
 
   /** Adds or replaces a record, without an fsync. It survives a killed process. */
   public synchronized void write(EffectRecord record) throws IOException {
-    seek(record.digest().instance()).write(record.encode());
-    position += EffectRecord.BYTES;
-    length = Math.max(length, position);
+    long instance = record.digest().instance();
+    fileOf(instance).write(ByteBuffer.wrap(record.encode()), offset(instance));
+    length = Math.max(length, offset(instance) + EffectRecord.BYTES);
   }
 
   /** The last record of {@link #writeState}, or null if there is no valid one. */
@@ -115,8 +109,9 @@ public final class EffectFiles implements Closeable {
     if (!Files.exists(path)) {
       return null;
     }
-    try (InputStream in = new FileInputStream(path.toFile())) {
-      byte[] bytes = Arrays.copyOf(in.readNBytes(EffectRecord.BYTES), EffectRecord.BYTES);
+    try (DiskFile in = new UninterruptibleFile(path, false)) {
+      byte[] bytes = new byte[EffectRecord.BYTES];
+      in.read(ByteBuffer.wrap(bytes), 0);
       return EffectRecord.decode(bytes, ByteBuffer.wrap(bytes).getLong(Integer.BYTES));
     }
   }
@@ -126,9 +121,9 @@ public final class EffectFiles implements Closeable {
    * its instance.
    */
   public void writeState(EffectRecord record) throws IOException {
-    try (RandomAccessFile out = new RandomAccessFile(directory.resolve(STATE).toFile(), "rw")) {
-      out.write(record.encode());
-      out.getFD().sync();
+    try (DiskFile out = new UninterruptibleFile(directory.resolve(STATE), true)) {
+      out.write(ByteBuffer.wrap(record.encode()), 0);
+      out.force();
     }
   }
 
@@ -141,20 +136,18 @@ public final class EffectFiles implements Closeable {
     return file != null && number == instance / RECORDS_PER_FILE;
   }
 
-  private RandomAccessFile seek(long instance) throws IOException {
+  private DiskFile fileOf(long instance) throws IOException {
     if (closed) {
       throw new IOException("the effect digests in " + directory + " are closed");
     }
     if (!isOpenAt(instance)) {
       switchTo(instance / RECORDS_PER_FILE);
     }
-    RandomAccessFile open = Objects.requireNonNull(file);
-    long offset = (instance % RECORDS_PER_FILE) * EffectRecord.BYTES;
-    if (position != offset) {
-      open.seek(offset);
-      position = offset;
-    }
-    return open;
+    return Objects.requireNonNull(file);
+  }
+
+  private static long offset(long instance) {
+    return (instance % RECORDS_PER_FILE) * EffectRecord.BYTES;
   }
 
   private void switchTo(long next) throws IOException {
@@ -167,10 +160,9 @@ public final class EffectFiles implements Closeable {
         Files.deleteIfExists(path(each));
       }
     }
-    file = new RandomAccessFile(path(next).toFile(), writable ? "rw" : "r");
+    file = new UninterruptibleFile(path(next), writable);
     number = next;
-    length = file.length();
-    position = 0;
+    length = file.size();
   }
 
   /** Of the files, highest first. */
@@ -192,10 +184,10 @@ public final class EffectFiles implements Closeable {
   @Override
   public synchronized void close() throws IOException {
     closed = true;
-    try (RandomAccessFile last = file) {
+    try (DiskFile last = file) {
       file = null;
       if (last != null && writable) {
-        last.getFD().sync();
+        last.force();
       }
     }
   }

@@ -208,8 +208,9 @@ final class LogAppender {
   /** Returns the offset of the frame. */
   private long put(int type, List<byte[]> payload, long instance) throws IOException {
     if (buffer == null) {
-      buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
-      zeros = ByteBuffer.allocateDirect(config.mode() == LogMode.DURABLE ? PREALLOCATED_BYTES : 0);
+      buffer = ByteBuffer.allocateDirect(Math.min(BUFFER_BYTES, config.segmentBytes()));
+      int ahead = Math.min(PREALLOCATED_BYTES, config.segmentBytes());
+      zeros = ByteBuffer.allocateDirect(config.mode() == LogMode.DURABLE ? ahead : 0);
     }
     if (segment == null || lastNumber <= sealed || isFull(Frame.size(payload))) {
       write();
@@ -232,7 +233,7 @@ final class LogAppender {
     long offset = position + buffer.position();
     if (buffer.capacity() < size) {
       // Kept: all full batches are about so long, and such memory is dear to get and late to go.
-      buffer = ByteBuffer.allocateDirect(size + BUFFER_BYTES);
+      buffer = ByteBuffer.allocateDirect(size + Math.min(BUFFER_BYTES, config.segmentBytes()));
     }
     Frame.put(
         buffer, payload, type, lastOrdinal + 1, host.synced(), instance, segment.header().nonce());

@@ -16,6 +16,7 @@ import java.util.Objects;
  * @param segmentBytes size at which a new segment is begun; a larger record makes a larger segment
  * @param forceIntervalMillis in {@link LogMode#ASYNC}, how often the file is forced to the disk
  * @param bootId names the current boot of the machine, see {@link BootId}
+ * @param environment gives the log its time and its threads
  */
 public record LogConfig(
     Digest cluster,
@@ -25,7 +26,8 @@ public record LogConfig(
     CodecLimits limits,
     int segmentBytes,
     int forceIntervalMillis,
-    String bootId) {
+    String bootId,
+    Environment environment) {
 
   /** Freeing one can occupy the disk for most of a millisecond per MiB. */
   private static final int SEGMENT_BYTES = 16 << 20;
@@ -63,21 +65,59 @@ public record LogConfig(
         limits,
         SEGMENT_BYTES,
         FORCE_INTERVAL_MILLIS,
-        BootId.ofThisMachine());
+        BootId.ofThisMachine(),
+        Environment.SYSTEM);
   }
 
   public LogConfig withMode(LogMode other) {
     return new LogConfig(
-        cluster, configuration, replica, other, limits, segmentBytes, forceIntervalMillis, bootId);
+        cluster,
+        configuration,
+        replica,
+        other,
+        limits,
+        segmentBytes,
+        forceIntervalMillis,
+        bootId,
+        environment);
   }
 
   public LogConfig withSegmentBytes(int bytes) {
     return new LogConfig(
-        cluster, configuration, replica, mode, limits, bytes, forceIntervalMillis, bootId);
+        cluster,
+        configuration,
+        replica,
+        mode,
+        limits,
+        bytes,
+        forceIntervalMillis,
+        bootId,
+        environment);
   }
 
   public LogConfig withBootId(String id) {
     return new LogConfig(
-        cluster, configuration, replica, mode, limits, segmentBytes, forceIntervalMillis, id);
+        cluster,
+        configuration,
+        replica,
+        mode,
+        limits,
+        segmentBytes,
+        forceIntervalMillis,
+        id,
+        environment);
+  }
+
+  public LogConfig in(Environment other) {
+    return new LogConfig(
+        cluster,
+        configuration,
+        replica,
+        mode,
+        limits,
+        segmentBytes,
+        forceIntervalMillis,
+        bootId,
+        other);
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
 /** Forces a log to the disk, and looks whether its files are still there. On the log's thread. */
@@ -16,9 +17,13 @@ final class LogForce {
   private final LogListener listener;
 
   private final SegmentPresence presence;
+  private final LongSupplier clock;
 
   /** Highest ordinal that is on the disk itself; read by any thread. */
   private volatile long synced;
+
+  /** The ticket up to which the last force went, until that is confirmed; then -1. */
+  private long forced = -1;
 
   /**
    * @param confirm what is confirmed by what was forced up to a ticket, 0 if no more than before
@@ -31,7 +36,9 @@ final class LogForce {
       LogMonitor monitor,
       LongUnaryOperator confirm,
       LogListener listener,
+      LongSupplier clock,
       long synced) {
+    this.clock = clock;
     this.disk = disk;
     this.directory = directory;
     this.segments = segments;
@@ -39,17 +46,17 @@ final class LogForce {
     this.confirm = confirm;
     this.listener = listener;
     this.synced = synced;
-    presence = new SegmentPresence(disk, directory);
+    presence = new SegmentPresence(disk, directory, clock);
   }
 
   long synced() {
     return synced;
   }
 
-  /** Forces what was written until now and tells the listener. */
+  /** Forces what was written until now. */
   void force() throws IOException {
     LogMonitor.Written written = monitor.takeWritten();
-    long began = System.nanoTime();
+    long began = clock.getAsLong();
     for (Segment segment : written.segments()) {
       segment.file().force();
     }
@@ -57,9 +64,15 @@ final class LogForce {
     if (written.names()) {
       disk.syncDirectory(directory);
     }
-    listener.onSynced(System.nanoTime() - began);
+    listener.onSynced(clock.getAsLong() - began);
     synced = written.ordinal();
-    long confirmed = confirm.applyAsLong(written.ticket());
+    forced = written.ticket();
+  }
+
+  /** Tells the listener what was forced. */
+  void confirm() {
+    long confirmed = forced < 0 ? 0 : confirm.applyAsLong(forced);
+    forced = -1;
     if (confirmed > 0) {
       listener.onDurable(confirmed);
     }

@@ -8,12 +8,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * What the owner of a log, the log's own thread and whoever truncates share: what was handed over,
  * written, forced and confirmed. Each method is one step under one lock, and none does I/O. Any
- * thread; only the log's own waits.
+ * thread.
  */
 final class LogMonitor {
   /** A record that was handed over; tickets ascend. */
@@ -24,17 +23,6 @@ final class LogMonitor {
 
   /** A wish to drop what belongs to instances below; {@code done} is told what came of it. */
   record Truncation(long below, CompletableFuture<Void> done) {}
-
-  /** What the thread that forces in the background does next. */
-  enum Step {
-    /** Nothing has to be forced. */
-    LOOK,
-    FORCE,
-    /** The log is being closed. */
-    FORCE_AND_END,
-    /** The log has failed. */
-    END
-  }
 
   private final long unforcedMost;
 
@@ -95,7 +83,6 @@ final class LogMonitor {
     failure = cause;
     queue = new ArrayList<>();
     truncated.completeExceptionally(cause);
-    notifyAll();
     return true;
   }
 
@@ -103,7 +90,6 @@ final class LogMonitor {
   synchronized boolean close() {
     boolean first = !closing;
     closing = true;
-    notifyAll();
     return first;
   }
 
@@ -131,7 +117,6 @@ final class LogMonitor {
       }
       if (queue.isEmpty()) {
         queue = items;
-        notifyAll();
       } else {
         queue.addAll(items);
       }
@@ -139,49 +124,17 @@ final class LogMonitor {
     return confirmed;
   }
 
-  /**
-   * Waits for items.
-   *
-   * @param forceAtNanos when at the latest something has to be forced, or 0 if nothing has to be
-   * @return what is queued; nothing if it is time to force or to truncate; null at the end
-   */
-  synchronized List<Item> awaitItems(long forceAtNanos) throws InterruptedException {
-    while (queue.isEmpty() && !closing && truncateBelow == 0 && failure == null) {
-      if (forceAtNanos == 0) {
-        wait();
-      } else {
-        long left = forceAtNanos - System.nanoTime();
-        if (left <= 0) {
-          break;
-        }
-        wait(TimeUnit.NANOSECONDS.toMillis(left) + 1);
-      }
-    }
-    if (failure != null || queue.isEmpty() && closing) {
-      return null;
-    }
+  /** What is queued, which then is queued no more. */
+  synchronized List<Item> takeItems() {
     List<Item> items = queue;
     queuedBytes = 0;
     queue = new ArrayList<>();
     return items;
   }
 
-  /** Waits until something has to be forced or truncated, for so long at most. */
-  synchronized Step awaitForce(long millis, boolean forcesAll) throws InterruptedException {
-    if (barriers.isEmpty()
-        && !isMuchUnforced()
-        && truncateBelow == 0
-        && !closing
-        && failure == null) {
-      wait(millis);
-    }
-    if (failure != null) {
-      return Step.END;
-    } else if (closing) {
-      return Step.FORCE_AND_END;
-    }
-    boolean due = !barriers.isEmpty() || isMuchUnforced() || forcesAll && !dirty.isEmpty();
-    return due ? Step.FORCE : Step.LOOK;
+  /** Whether something has to be forced, where what is written counts at once. */
+  synchronized boolean isForceDue(boolean forcesAll) {
+    return !barriers.isEmpty() || isMuchUnforced() || forcesAll && !dirty.isEmpty();
   }
 
   private boolean isMuchUnforced() {
@@ -217,9 +170,7 @@ final class LogMonitor {
     writtenTicket = items.get(items.size() - 1).ticket;
     writtenOrdinal = ordinal;
     writtenBytes = bytes;
-    if (!barriers.isEmpty() || isMuchUnforced()) {
-      notifyAll();
-    }
+
     confirmBeforeBarrier();
     return confirmed;
   }
@@ -266,7 +217,6 @@ final class LogMonitor {
       return CompletableFuture.failedFuture(failure);
     }
     truncateBelow = Math.max(truncateBelow, below);
-    notifyAll();
     return truncated;
   }
 

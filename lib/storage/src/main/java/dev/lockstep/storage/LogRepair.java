@@ -3,7 +3,6 @@ package dev.lockstep.storage;
 import dev.lockstep.protocol.record.Record;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -181,9 +180,8 @@ final class LogRepair {
         .toList();
   }
 
-  private static final class NewSegments implements LogAppender.Host {
+  private final class NewSegments implements LogAppender.Host {
     private final List<Segment> all = new ArrayList<>();
-    private final SecureRandom random = new SecureRandom();
 
     @Override
     public long synced() {
@@ -192,7 +190,7 @@ final class LogRepair {
 
     @Override
     public long nonce() {
-      return random.nextLong();
+      return config.environment().randomLong();
     }
 
     @Override

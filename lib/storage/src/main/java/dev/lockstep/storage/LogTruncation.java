@@ -39,14 +39,16 @@ final class LogTruncation {
     this.header = header;
   }
 
-  void runIfWanted() throws IOException {
+  /** Returns whether one was wanted. */
+  boolean runIfWanted() throws IOException {
     LogMonitor.Truncation wanted = monitor.takeTruncation();
     if (wanted == null) {
-      return;
+      return false;
     }
     try {
       truncate(wanted.below());
       wanted.done().complete(null);
+      return true;
     } catch (IOException e) {
       wanted.done().completeExceptionally(e);
       throw e;

@@ -8,6 +8,11 @@ interface LogWriter {
   /** Takes at least one item. Returns what is confirmed by now. Owner thread. */
   long flush(List<LogMonitor.Item> items);
 
-  /** What the log's own thread does, until the end or a failure. */
-  void run() throws IOException, InterruptedException;
+  /** What the log's own thread does whenever it is woken. */
+  void work() throws IOException;
+
+  /** Wakes the log's own thread. Any thread. */
+  interface Alarm {
+    void wakeIn(long nanos);
+  }
 }

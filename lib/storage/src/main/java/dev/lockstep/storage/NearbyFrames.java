@@ -13,7 +13,7 @@ import java.util.Arrays;
 final class NearbyFrames {
   private static final int BLOCK = 1 << 16;
 
-  private final byte[] block = new byte[BLOCK];
+  private byte[] block = {};
   private DiskFile file;
   private long start;
   private int length;
@@ -22,6 +22,8 @@ final class NearbyFrames {
   Found at(DiskFile from, long nonce, long offset) throws IOException {
     long blockStart = offset - offset % BLOCK;
     if (from != file || blockStart != start) {
+      int wanted = (int) Math.max(0, Math.min(BLOCK, from.size() - blockStart));
+      block = block.length < wanted ? new byte[wanted] : block;
       length = from.read(ByteBuffer.wrap(block), blockStart);
       file = from;
       start = blockStart;

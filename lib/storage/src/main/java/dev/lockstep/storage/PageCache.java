@@ -3,6 +3,7 @@ package dev.lockstep.storage;
 import com.sun.jna.Function;
 import com.sun.jna.NativeLibrary;
 import com.sun.jna.Platform;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
@@ -38,7 +39,7 @@ final class PageCache {
 
   /** Drops the file's pages that are already on the disk. */
   static void evict(Path file) {
-    if (CALLS != null) {
+    if (CALLS != null && file.getFileSystem().equals(FileSystems.getDefault())) {
       CALLS.evict(file);
     }
   }

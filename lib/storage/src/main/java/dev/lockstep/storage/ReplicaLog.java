@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -60,8 +59,8 @@ public final class ReplicaLog implements Closeable {
   private final LogReads reads;
   private final LogTruncation truncation;
   private final SegmentCloser closer;
-  private final LogWriter writer;
-  private final Thread thread;
+  private final LogThread thread;
+  private final Environment environment;
 
   /** What the owner handed over since the last flush. */
   private List<LogMonitor.Item> bundle = new ArrayList<>();
@@ -76,6 +75,8 @@ public final class ReplicaLog implements Closeable {
     Files.createDirectories(directory);
     if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
       Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+      // Otherwise a power failure could take the folder, with the votes that follow.
+      Disk.SYSTEM.syncDirectory(directory.toAbsolutePath().getParent());
     }
   }
 
@@ -194,6 +195,7 @@ public final class ReplicaLog implements Closeable {
       throws IOException {
     this.listener = listener;
     this.directoryLock = directoryLock;
+    environment = config.environment();
     index = recovery.index();
     fresh = recovery.isFresh();
     loss = recovery.loss();
@@ -213,6 +215,7 @@ public final class ReplicaLog implements Closeable {
             monitor,
             durable ? monitor::confirmForced : monitor::confirmForcedBarriers,
             listener,
+            environment::nanoTime,
             recovery.lastOrdinal());
     LogAppender appender =
         new LogAppender(
@@ -232,23 +235,29 @@ public final class ReplicaLog implements Closeable {
         appender.remember(wrote, position.segment(), position.offset());
       }
     }
-    closer = new SegmentCloser(disk, config.replica(), this::fail);
+    closer = new SegmentCloser(disk, environment, this::fail);
     truncation =
         new LogTruncation(
             disk, directory, segments, index, monitor, appender, force, closer, header);
     repair = new LogRepair(disk, directory, config);
     upkeep = new LogUpkeep(disk, directory, config, segments, appender, force, truncation);
     confirmed = durable ? force::synced : monitor::writtenOrdinal;
-    writer =
-        durable
-            ? new GroupCommit(monitor, appender, force, truncation)
-            : new BackgroundForce(config, monitor, appender, force, truncation, this::fail);
-    thread = new Thread(this::run, "lockstep-log-" + config.replica());
-    thread.setDaemon(true);
+    thread =
+        new LogThread(
+            environment,
+            monitor,
+            alarm ->
+                durable
+                    ? new GroupCommit(monitor, appender, force, environment::nanoTime, alarm)
+                    : new BackgroundForce(
+                        config, monitor, appender, force, environment::nanoTime, alarm, this::fail),
+            force,
+            truncation,
+            this::fail);
   }
 
   private final class AppenderHost implements LogAppender.Host {
-    private final SecureRandom random = new SecureRandom();
+
     private final LogForce force;
 
     AppenderHost(LogForce force) {
@@ -262,7 +271,7 @@ public final class ReplicaLog implements Closeable {
 
     @Override
     public long nonce() {
-      return random.nextLong();
+      return environment.randomLong();
     }
 
     @Override
@@ -364,7 +373,7 @@ public final class ReplicaLog implements Closeable {
                   + (monitor.queuedBytes() >> 20)
                   + " MiB of records wait for it"));
     }
-    return writer.flush(items);
+    return thread.flush(items);
   }
 
   /** The highest ticket that is as durable as the mode demands. */
@@ -390,21 +399,15 @@ public final class ReplicaLog implements Closeable {
     }
   }
 
-  private void run() {
-    try {
-      writer.run();
-    } catch (IOException | RuntimeException | InterruptedException | Error e) {
-      fail(e);
-    }
-  }
-
   /**
    * Drops the segments that hold only records of instances below this one. To be called only once a
    * checkpoint at {@code instance - 1} or later is complete on the disk (RULES 26). Any thread; the
    * result is complete when the files are gone.
    */
   public CompletableFuture<Void> truncateBelow(long instance) {
-    return monitor.wantTruncation(instance);
+    CompletableFuture<Void> done = monitor.wantTruncation(instance);
+    thread.wake();
+    return done;
   }
 
   /** First decision of the unbroken run that was written last; one behind the last if none. */
@@ -479,7 +482,7 @@ public final class ReplicaLog implements Closeable {
 
   private void join() throws IOException {
     try {
-      thread.join();
+      thread.finish();
       closer.finish();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

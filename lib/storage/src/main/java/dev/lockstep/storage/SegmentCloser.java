@@ -1,10 +1,7 @@
 package dev.lockstep.storage;
 
 import java.io.IOException;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -25,9 +22,10 @@ final class SegmentCloser {
   static final int MAX_RESTING_BACKLOG = 128;
 
   private final AtomicInteger backlog = new AtomicInteger();
-  private final CountDownLatch finishing = new CountDownLatch(1);
+  private final CompletableFuture<Void> finishing = new CompletableFuture<>();
   private final Disk disk;
-  private final ExecutorService executor;
+  private final Environment environment;
+  private final TaskQueue executor;
   private final Consumer<Throwable> onFailure;
 
   /**
@@ -35,16 +33,11 @@ final class SegmentCloser {
    *
    * @param onFailure fails the log; called on the closer's thread
    */
-  SegmentCloser(Disk disk, int replica, Consumer<Throwable> onFailure) {
+  SegmentCloser(Disk disk, Environment environment, Consumer<Throwable> onFailure) {
     this.disk = disk;
     this.onFailure = onFailure;
-    executor =
-        Executors.newSingleThreadExecutor(
-            task -> {
-              Thread thread = new Thread(task, "lockstep-log-closer-" + replica);
-              thread.setDaemon(true);
-              return thread;
-            });
+    this.environment = environment;
+    executor = environment.queue("log-closer");
   }
 
   /** Takes a full segment out of the page cache in the background. */
@@ -58,10 +51,10 @@ final class SegmentCloser {
     executor.execute(
         () -> {
           try {
-            long begin = System.nanoTime();
+            long begin = environment.nanoTime();
             segment.release();
-            long rest = restNanos(System.nanoTime() - begin, backlog.decrementAndGet());
-            finishing.await(rest, TimeUnit.NANOSECONDS);
+            long rest = restNanos(environment.nanoTime() - begin, backlog.decrementAndGet());
+            environment.await(finishing, rest);
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
           } catch (IOException | RuntimeException e) {
@@ -76,8 +69,7 @@ final class SegmentCloser {
 
   /** Waits until all segments are released, and ends the thread. */
   void finish() throws InterruptedException {
-    finishing.countDown();
-    executor.shutdown();
-    executor.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+    finishing.complete(null);
+    environment.await(executor.end(), Environment.FOREVER);
   }
 }

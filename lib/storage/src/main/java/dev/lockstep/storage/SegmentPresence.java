@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -35,11 +36,14 @@ final class SegmentPresence {
 
   private final Disk disk;
   private final Path directory;
+  private final LongSupplier clock;
   private Instant changed = Instant.MIN;
   private long seenAt;
-  private long comparedAt = System.nanoTime();
+  private long comparedAt;
 
-  SegmentPresence(Disk disk, Path directory) {
+  SegmentPresence(Disk disk, Path directory, LongSupplier clock) {
+    this.clock = clock;
+    comparedAt = clock.getAsLong();
     this.disk = disk;
     this.directory = directory;
   }
@@ -47,7 +51,7 @@ final class SegmentPresence {
   synchronized void check(Segment segment) throws Gone {
     try {
       Instant time = Files.getLastModifiedTime(directory).toInstant();
-      long now = System.nanoTime();
+      long now = clock.getAsLong();
       if (!time.equals(changed)) {
         changed = time;
         seenAt = now;

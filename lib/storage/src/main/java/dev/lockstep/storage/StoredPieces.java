@@ -56,7 +56,8 @@ public final class StoredPieces {
                     instance,
                     Bytes.EMPTY,
                     checkpoint.manifest().totalBytes(),
-                    checkpoint.manifest().pieces());
+                    checkpoint.manifest().pieces(),
+                    checkpoint.manifest().pieceSize());
       }
       manifests.put(instance, known);
     }

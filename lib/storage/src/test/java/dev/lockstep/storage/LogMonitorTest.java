@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.storage.LogMonitor.Item;
-import dev.lockstep.storage.LogMonitor.Step;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,9 +35,9 @@ class LogMonitorTest {
   }
 
   @Test
-  void inGroupCommitNothingCountsBeforeItIsForced() throws InterruptedException {
+  void inGroupCommitNothingCountsBeforeItIsForced() {
     assertThat(monitor.enqueue(List.of(promise(1)))).isZero();
-    assertThat(monitor.awaitItems(0)).containsExactly(promise(1));
+    assertThat(monitor.takeItems()).containsExactly(promise(1));
     monitor.written(1, 1);
     assertThat(monitor.confirmed()).isZero();
     assertThat(monitor.takeWritten().ticket()).isEqualTo(1);
@@ -47,7 +46,7 @@ class LogMonitorTest {
   }
 
   @Test
-  void afterAFailureNothingIsConfirmedAndEverybodyIsTold() throws InterruptedException {
+  void afterAFailureNothingIsConfirmedAndEverybodyIsTold() {
     CompletableFuture<Void> wanted = monitor.wantTruncation(9);
     monitor.writtenAndCounts(List.of(promise(3)), 1, 10);
     IOException cause = new IOException("the disk is gone");
@@ -59,27 +58,24 @@ class LogMonitorTest {
     assertThat(monitor.confirmed()).isEqualTo(2);
     assertThat(wanted).isCompletedExceptionally();
     assertThat(monitor.wantTruncation(10)).isCompletedExceptionally();
-    assertThat(monitor.awaitItems(0)).isNull();
-    assertThat(monitor.awaitForce(1, true)).isEqualTo(Step.END);
+    assertThat(monitor.takeItems()).isEmpty();
   }
 
   @Test
-  void theThreadIsWokenForWhatMustBeForcedOrIsMuch() throws InterruptedException {
-    assertThat(monitor.awaitForce(1, true)).isEqualTo(Step.LOOK);
+  void theThreadIsWokenForWhatMustBeForcedOrIsMuch() {
+    assertThat(monitor.isForceDue(true)).isFalse();
     monitor.writtenAndCounts(List.of(promise(1)), 1, 10);
-    assertThat(monitor.awaitForce(60_000, false)).isEqualTo(Step.FORCE);
+    assertThat(monitor.isForceDue(false)).isTrue();
     monitor.takeWritten();
     monitor.confirmForcedBarriers(1);
-    assertThat(monitor.awaitForce(1, false)).isEqualTo(Step.LOOK);
+    assertThat(monitor.isForceDue(false)).isFalse();
     monitor.writtenAndCounts(List.of(new Item(2, LogFixture.decided(1, 1))), 2, UNFORCED_MOST);
-    assertThat(monitor.awaitForce(1, false)).isEqualTo(Step.LOOK);
+    assertThat(monitor.isForceDue(false)).isFalse();
     monitor.writtenAndCounts(List.of(new Item(3, LogFixture.decided(2, 1))), 3, 2 * UNFORCED_MOST);
-    assertThat(monitor.awaitForce(60_000, false)).isEqualTo(Step.FORCE);
+    assertThat(monitor.isForceDue(false)).isTrue();
     monitor.takeWritten();
     assertThat(monitor.close()).isTrue();
     assertThat(monitor.close()).isFalse();
-    assertThat(monitor.awaitForce(60_000, false)).isEqualTo(Step.FORCE_AND_END);
-    assertThat(monitor.awaitItems(0)).isNull();
   }
 
   @Test
@@ -94,11 +90,11 @@ class LogMonitorTest {
   }
 
   @Test
-  void itKnowsHowMuchWaitsForTheDisk() throws InterruptedException {
+  void itKnowsHowMuchWaitsForTheDisk() {
     monitor.enqueue(
         new ArrayList<>(List.of(new LogMonitor.Item(1, LogFixture.decided(1, 50_000)))));
     assertThat(monitor.queuedBytes()).isGreaterThan(50_000);
-    monitor.awaitItems(0);
+    monitor.takeItems();
     assertThat(monitor.queuedBytes()).isZero();
   }
 }

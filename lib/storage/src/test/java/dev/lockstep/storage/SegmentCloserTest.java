@@ -74,7 +74,7 @@ class SegmentCloserTest {
   void restsAfterEachSegmentUnlessManyWait() throws Exception {
     long freeing = TimeUnit.MILLISECONDS.toNanos(20);
     BlockingQueue<Long> begun = new LinkedBlockingQueue<>();
-    SegmentCloser closer = new SegmentCloser(disk, 2, listener::onFailure);
+    SegmentCloser closer = new SegmentCloser(disk, Environment.SYSTEM, listener::onFailure);
     for (int i = 0; i < 2; i++) {
       Path path = directory.resolve("segment " + i);
       Runnable slowly =

@@ -33,16 +33,15 @@ public sealed interface Sighting {
   record Sessions(int replica, long instance, Digest hash) implements Sighting {}
 
   /**
-   * A correct replica dropped so many records that nobody needs any more.
+   * A correct replica has its log truncated.
    *
    * @param checkpoint instance of the oldest checkpoint that it keeps, or 0
-   * @param firstDecision the first that it keeps, or 0
+   * @param firstDecision the first that it keeps for sure
    */
-  record Truncated(int replica, int records, long checkpoint, long firstDecision)
-      implements Sighting {}
+  record Truncated(int replica, long checkpoint, long firstDecision) implements Sighting {}
 
-  /** The repair of a correct replica's log has dropped so many votes. */
-  record Repaired(int replica, int records) implements Sighting {}
+  /** The log of a correct replica was damaged, so its next start may lack any decision. */
+  record Damaged(int replica) implements Sighting {}
 
   /** A correct replica hands a message to its channel (it may still be lost). */
   record Sent(int from, int to, Message.ReplicaMessage message) implements Sighting {}

@@ -5,6 +5,7 @@ import dev.lockstep.api.SortedStore;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.storage.Checksums;
+import dev.lockstep.storage.Environment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -81,7 +82,8 @@ public final class RollingStore implements SortedStore {
    */
   public RollingStore(int pieceBytes) {
     this.pieceBytes = pieceBytes;
-    writer = new SegmentWriter(heapQueue(pieceBytes), Runnable::run, failure -> {});
+    writer =
+        new SegmentWriter(heapQueue(pieceBytes), Environment.SYSTEM, Runnable::run, failure -> {});
     unattached = mark();
   }
 
@@ -116,8 +118,14 @@ public final class RollingStore implements SortedStore {
    * @param onFailure hears on any thread that the store is unusable
    */
   public void attach(SegmentQueue queue, Executor thread, Consumer<Throwable> onFailure) {
+    attach(queue, Environment.SYSTEM, thread, onFailure);
+  }
+
+  /** The same, for a store that waits for that thread in another environment. */
+  public void attach(
+      SegmentQueue queue, Environment environment, Executor thread, Consumer<Throwable> onFailure) {
     Deque<Changes> early = writer.unwritten;
-    writer = new SegmentWriter(queue, thread, onFailure);
+    writer = new SegmentWriter(queue, environment, thread, onFailure);
     writer.unwritten.addAll(early);
     unattached.close();
   }

@@ -1,10 +1,12 @@
 package dev.lockstep.storage.rolling;
 
+import dev.lockstep.storage.Environment;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -20,13 +22,18 @@ final class SegmentWriter {
   /** Sets that the index may not have yet, the newest first. */
   final Deque<Changes> unwritten = new ConcurrentLinkedDeque<>();
 
-  private final Semaphore room = new Semaphore(MAX_SUBMITTED);
+  /** The writes of the latest sets, the oldest first. */
+  private final Deque<CompletableFuture<Void>> submitted = new ArrayDeque<>();
+
+  private final Environment environment;
   private final Executor thread;
   private final SegmentQueue queue;
   private final Consumer<Throwable> onFailure;
   private volatile @Nullable Throwable failure;
 
-  SegmentWriter(SegmentQueue queue, Executor thread, Consumer<Throwable> onFailure) {
+  SegmentWriter(
+      SegmentQueue queue, Environment environment, Executor thread, Consumer<Throwable> onFailure) {
+    this.environment = environment;
     this.queue = queue;
     this.thread = thread;
     this.onFailure = onFailure;
@@ -38,8 +45,10 @@ final class SegmentWriter {
 
   /** Has a set written that is the oldest unsubmitted one of {@link #unwritten}. */
   void submit(Changes changes) {
-    room.acquireUninterruptibly();
-    thread.execute(() -> write(changes));
+    if (submitted.size() == MAX_SUBMITTED) {
+      environment.join(submitted.removeFirst());
+    }
+    submitted.add(CompletableFuture.runAsync(() -> write(changes), thread));
     requireWorking();
   }
 
@@ -51,16 +60,12 @@ final class SegmentWriter {
       }
     } catch (IOException | RuntimeException | Error e) {
       noteFailure(e);
-    } finally {
-      room.release();
     }
   }
 
   /** Waits until the thread has done all that it was given, checkpoints included. */
   void drain() {
-    Semaphore done = new Semaphore(0);
-    thread.execute(done::release);
-    done.acquireUninterruptibly();
+    environment.join(CompletableFuture.runAsync(() -> {}, thread));
     requireWorking();
   }
 

@@ -15,6 +15,7 @@ public final class Checkers {
     return List.of(
         new HaltChecker(),
         new RestartChecker(context),
+        new DurabilityChecker(),
         new ViewChecker(context),
         new VoteChecker(context),
         new IncarnationChecker(context),

@@ -25,11 +25,13 @@ public final class RestartChecker implements Observer {
       started(seen.replica(), seen.state());
     } else if (sighting instanceof Truncated seen) {
       truncated(seen);
+    } else if (sighting instanceof Sighting.Damaged seen) {
+      truncated[seen.replica()] = false;
     }
   }
 
   private void truncated(Truncated seen) {
-    truncated[seen.replica()] |= seen.records() > 0;
+    truncated[seen.replica()] |= seen.firstDecision() > 1;
     if (seen.firstDecision() > seen.checkpoint() + 1) {
       throw new Violation(
           "D1",

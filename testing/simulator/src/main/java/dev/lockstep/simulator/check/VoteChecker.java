@@ -12,7 +12,6 @@ import dev.lockstep.simulator.Sighting.Proved;
 import dev.lockstep.simulator.Sighting.Received;
 import dev.lockstep.simulator.Sighting.Sent;
 import dev.lockstep.simulator.Sighting.Started;
-import dev.lockstep.simulator.Sighting.Truncated;
 import dev.lockstep.simulator.Violation;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +40,7 @@ public final class VoteChecker implements Observer {
     groups = new Groups(context);
     long window = context.view().window();
     for (int i = 0; i < Groups.REPLICAS; i++) {
-      histories.add(new VoteHistory(i, window, context.durable()));
+      histories.add(new VoteHistory(i, window));
     }
   }
 
@@ -58,10 +57,7 @@ public final class VoteChecker implements Observer {
       of(seen.replica()).crashed();
     } else if (sighting instanceof Proved seen) {
       of(seen.replica()).delivered = seen.instance();
-    } else if (sighting instanceof Truncated seen) {
-      of(seen.replica()).confirmed -= seen.records();
-    } else if (sighting instanceof Sighting.Repaired repaired) {
-      of(repaired.replica()).confirmed -= repaired.records();
+
     } else if (sighting instanceof Sent seen) {
       sent(seen.from(), seen.message());
     } else if (sighting instanceof Received seen) {

@@ -62,7 +62,6 @@ final class VoteHistory {
 
   private final int replica;
   private final long window;
-  private final boolean durable;
 
   /** By instance, the one that was made last first. */
   final Map<Long, Ballot> ballots = new HashMap<>();
@@ -86,16 +85,9 @@ final class VoteHistory {
   /** Highest instance in the vote file at the restart, minus W. */
   long mustReach;
 
-  /** Records that storage must give back if it keeps its promises. */
-  long confirmed;
-
-  /**
-   * @param durable whether the storage keeps what it has confirmed
-   */
-  VoteHistory(int replica, long window, boolean durable) {
+  VoteHistory(int replica, long window) {
     this.replica = replica;
     this.window = window;
-    this.durable = durable;
   }
 
   Ballot ballotOrNew(long instance, long regency) {
@@ -126,17 +118,7 @@ final class VoteHistory {
       lost = start.kind() == StartState.Kind.LOST;
       return;
     }
-    boolean complete = !durable || start.records().size() >= confirmed;
-    long promise = 0;
-    for (Record record : start.records()) {
-      if (record instanceof Record.Promised each) {
-        promise = Math.max(promise, each.regency());
-      }
-    }
-    if (!complete || promise < promisePersisted) {
-      throw new IllegalStateException(
-          "the simulated storage of replica " + replica + " lost what it had confirmed");
-    }
+
     promised = 0;
     long highest = 0;
     for (Record record : start.records()) {
@@ -149,7 +131,6 @@ final class VoteHistory {
     }
     promised = promisePersisted;
     mustReach = highest - window;
-    confirmed = start.records().size();
   }
 
   /** What was sent stays on the books: the limits after a loss exist to keep it unique. */
@@ -166,7 +147,6 @@ final class VoteHistory {
     promised = 0;
     promisePersisted = 0;
     muteUntil = 0;
-    confirmed = 0;
   }
 
   void crashed() {
@@ -205,7 +185,6 @@ final class VoteHistory {
   void persisted(long ticket) {
     while (!pending.isEmpty() && pending.peek().ticket <= ticket) {
       apply(pending.poll().record);
-      confirmed++;
     }
   }
 

@@ -199,10 +199,7 @@ public final class Lab {
 
   private void runFor(long micros) {
     long until = world.now() + micros;
-    while (world.step(until)) {
-      // Each step is one event.
-    }
-    world.sleepUntil(until);
+    world.runTo(until);
   }
 
   private void drain() {

@@ -8,6 +8,7 @@ import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Manifest;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.QuorumSystem;
@@ -131,7 +132,7 @@ final class ByzantineHost implements SimReplica, CoreOutput, AdversaryContext {
       return;
     }
     for (int twin = 0; twin < cores.length; twin++) {
-      if (cores[twin].isUp()
+      if (cores[twin].isRunning()
           && (cores.length == 1 || adversary.twinHears(this, twin, from, message))) {
         cores[twin].process().receive(from, message);
       }
@@ -147,7 +148,7 @@ final class ByzantineHost implements SimReplica, CoreOutput, AdversaryContext {
       }
     }
     for (ReplicaNode core : cores) {
-      if (core.isUp()) {
+      if (core.isRunning()) {
         core.process().receiveFromClient(client, message);
       }
     }
@@ -156,7 +157,7 @@ final class ByzantineHost implements SimReplica, CoreOutput, AdversaryContext {
   @Override
   public void reconnected(int peer) {
     for (ReplicaNode core : cores) {
-      if (core.isUp()) {
+      if (core.isRunning()) {
         core.process().reconnected(peer);
       }
     }
@@ -203,13 +204,24 @@ final class ByzantineHost implements SimReplica, CoreOutput, AdversaryContext {
     active().onReply(this, client, message);
   }
 
+  @Override
+  public byte[] coreAnswers(byte[] frame) {
+    return ForgedFrames.of(frame, view.codecLimits(), random);
+  }
+
+  void close() {
+    for (ReplicaNode core : cores) {
+      core.close();
+    }
+  }
+
   // ---- what an adversary can see of its own checkpoints
 
   @Override
   public Manifest manifestOrNull(long instance) {
-    SimDisk.Stored stored = cores[0].machine().disk().checkpointOrNull(instance);
+    Checkpoint stored = cores[0].machine().disk().checkpoint(instance);
     try {
-      return stored == null ? null : CheckpointHead.manifest(stored.checkpoint(), pieceBytes());
+      return stored == null ? null : CheckpointHead.manifest(stored, pieceBytes());
     } catch (DecodeException e) {
       throw new IllegalStateException("a checkpoint that the core itself made", e);
     }
@@ -221,11 +233,11 @@ final class ByzantineHost implements SimReplica, CoreOutput, AdversaryContext {
     if (manifest == null || piece < 0 || piece >= manifest.size()) {
       return null;
     }
-    SimDisk.Stored stored = cores[0].machine().disk().checkpointOrNull(instance);
+    DataFolder disk = cores[0].machine().disk();
     int states = manifest.statePieces().size();
     return piece < states
-        ? CheckpointHead.piece(stored.checkpoint().head(), manifest, piece, pieceBytes())
-        : SimDisk.piece(stored.content(), piece - states, pieceBytes());
+        ? CheckpointHead.piece(disk.checkpoint(instance).head(), manifest, piece, pieceBytes())
+        : disk.piece(instance, piece - states);
   }
 
   @Override
@@ -340,7 +352,7 @@ final class ByzantineHost implements SimReplica, CoreOutput, AdversaryContext {
     world.schedule(
         world.now(),
         () -> {
-          if (cores[0].isUp()) {
+          if (cores[0].isRunning()) {
             event.accept(cores[0].process());
           }
         });

@@ -205,10 +205,21 @@ public final class Cluster {
 
   /** The machine loses power, or only its process dies if more than f would lose their votes. */
   public void cutPower(ReplicaNode node, long until) {
-    if (node.machine().disk().isDurable() || mayLoseVotes(node.id())) {
+    if (world.config().durable() || mayLoseVotes(node.id())) {
       node.powerCycle(until);
     } else {
       node.kill(until);
+    }
+  }
+
+  /** The run is over. Unwinds the tasks that are blocked, each of which holds a thread. */
+  public void close() {
+    for (int id = 0; id < nodes.length; id++) {
+      if (hosts[id] == null) {
+        nodes[id].close();
+      } else {
+        hosts[id].close();
+      }
     }
   }
 
@@ -253,6 +264,18 @@ public final class Cluster {
     }
 
     @Override
+    public boolean frame(int from, int to, byte[] frame, EventQueue.Event event) {
+      return nodes[to].takeFrame(from, frame, event);
+    }
+
+    @Override
+    public void lostFrame(int replica, int peer) {
+      if (nodes[replica].isUp()) {
+        nodes[replica].process().loseFrames(peer);
+      }
+    }
+
+    @Override
     public void overhear(int from, int to, Message.Reply reply) {
       for (ByzantineHost host : hosts) {
         if (host != null) {
@@ -264,6 +287,9 @@ public final class Cluster {
     @Override
     public void reconnected(int endpoint, int peer, EventQueue.Event event) {
       if (peer >= nodes.length) {
+        return;
+      }
+      if (!nodes[peer].isRunning()) {
         return;
       }
       if (endpoint >= nodes.length) {
@@ -280,8 +306,8 @@ public final class Cluster {
 
     @Override
     public void closed(int replica, int peer, EventQueue.Event event) {
-      boolean isStillClosed = !nodes[peer].isUp() || network.isCut(peer, replica);
-      if (!isStillClosed || !nodes[replica].isUp()) {
+      boolean isStillClosed = !nodes[peer].isRunning() || network.isCut(peer, replica);
+      if (!isStillClosed || !nodes[replica].isRunning()) {
         return;
       }
       if (hosts[replica] == null && !nodes[replica].defers(SimLoop.TASK, event)) {

@@ -11,4 +11,7 @@ interface CoreOutput {
   void coreSends(int twin, int to, Message.ReplicaMessage message);
 
   void coreReplies(ClientId client, Message.ToClient message);
+
+  /** What leaves in place of a frame of its storage. */
+  byte[] coreAnswers(byte[] frame);
 }

@@ -42,11 +42,6 @@ public interface Flaw {
     return RepairRule.STANDARD;
   }
 
-  /** Up to which instance a repaired log has no votes, given its last decision. */
-  default long dropsVotesUpTo(long decided) {
-    return decided;
-  }
-
   /** Below which instance the log is really cut. */
   default long truncates(long below) {
     return below;
@@ -60,11 +55,6 @@ public interface Flaw {
   /** Whether a checkpoint leaves out the batches that were executed tentatively. */
   default boolean checkpointsDeliveredState() {
     return true;
-  }
-
-  /** Mean time that a service takes to execute a request, in microseconds. */
-  default int executes(int micros) {
-    return micros;
   }
 
   /** Whether the core is told that the service could not take up a state. */
@@ -92,11 +82,6 @@ public interface Flaw {
     return true;
   }
 
-  /** The checksum of what an instance did at a replica. */
-  default long effects(int replica, long instance, long checksum) {
-    return checksum;
-  }
-
   /** Whether a state is attested, given the core's verdict. */
   default boolean attests(boolean allowed) {
     return allowed;
@@ -110,8 +95,13 @@ public interface Flaw {
     return real;
   }
 
-  /** Whether the signature of an ACCEPT is taken for genuine. */
-  default boolean isGenuine(boolean really) {
-    return really;
+  /** Whether the service of this replica pushes more than the others at this instance. */
+  default boolean diverges(int replica, long instance) {
+    return false;
+  }
+
+  /** Whether the signature of an ACCEPT is checked. */
+  default boolean checksAccepts() {
+    return true;
   }
 }

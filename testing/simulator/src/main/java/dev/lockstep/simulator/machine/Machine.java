@@ -1,6 +1,7 @@
 package dev.lockstep.simulator.machine;
 
 import dev.lockstep.simulator.Sighting;
+import dev.lockstep.simulator.disk.Volume;
 import java.util.ArrayDeque;
 import java.util.function.LongConsumer;
 
@@ -10,13 +11,13 @@ import java.util.function.LongConsumer;
  */
 public final class Machine {
   /** All clocks show this at the start, give or take their errors. */
-  static final long EPOCH = 1_000_000_000_000L;
+  static final long EPOCH = Volume.EPOCH;
 
   private final World world;
   private final int id;
   private final int twin;
   private final LongConsumer onDeath;
-  private final SimDisk disk;
+  private final DataFolder disk;
 
   /** What happened while it was paused. */
   private final ArrayDeque<EventQueue.Event> backlog = new ArrayDeque<>();
@@ -59,13 +60,14 @@ public final class Machine {
     this.id = id;
     this.twin = twin;
     this.onDeath = onDeath;
-    disk = new SimDisk(world.config().durable());
+    disk = new DataFolder(world, id);
   }
 
   // ---- power
 
   /** A process starts. */
   void powerUp() {
+    disk.catchUp();
     lives++;
     up = true;
     dying = false;
@@ -77,7 +79,6 @@ public final class Machine {
   void powerDown() {
     up = false;
     backlog.clear();
-    disk.dropQueued(world.now());
   }
 
   /** The core stopped itself: it is not fed any more, but may finish the event that it is in. */
@@ -221,7 +222,7 @@ public final class Machine {
 
   // ---- the disk
 
-  public SimDisk disk() {
+  public DataFolder disk() {
     return disk;
   }
 
@@ -257,6 +258,14 @@ public final class Machine {
   void stopForDisk() {
     world.figures().happened("stopped-for-disk");
     dyingUntil = fullUntil;
+    die();
+  }
+
+  /** A start has found no good copy of something. Its supervisor tries again. */
+  void stopForRepair(String reason) {
+    trace("gives up: " + reason);
+    world.figures().happened("repair-given-up");
+    dyingUntil = world.now() + world.config().timing().requestTimeout();
     die();
   }
 

@@ -1,13 +1,13 @@
 package dev.lockstep.simulator.machine;
 
-import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.Sighting;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
 
 /**
  * One replica: its {@link Machine}, and the processes that run on it one after the other. What
@@ -72,39 +72,8 @@ public final class ReplicaNode {
       return;
     }
     machine.powerUp();
-    StartState state = withGiven(machine.disk().open());
-    SimDisk.Stored newest = machine.disk().newestOrNull();
-    SimService service =
-        new SimService(
-            world.config().network().stateBytes(),
-            world.config().view().limits().replyCacheBytes(),
-            world.config().workload().pushes(),
-            world.config().timing().requestTimeout(),
-            world.config().rolls()
-                ? new SimStore(world.config().checkpointing().pieceBytes(), world.flaw())
-                : null);
-    if (newest != null && !service.restore(newest.content())) {
-      throw new IllegalStateException("a checkpoint of replica " + id + " cannot be read");
-    }
-    long clockBase = world.storage().nextLong(1_000_000_000L);
-    if (state.kind() == StartState.Kind.LOST) {
-      machine.forgets();
-    }
-    process = new ReplicaProcess(world, network, machine, output, service, clockBase);
-    process.start(state);
-    if (machine.lives() > 1) {
-      network.announceRestart(id);
-    }
-  }
-
-  private StartState withGiven(StartState found) {
-    if (given.isEmpty() || found.kind() == StartState.Kind.INTACT) {
-      return found;
-    }
-    List<Record> records = new ArrayList<>();
-    given.forEach(view -> records.add(new Record.Certified(view)));
-    records.addAll(found.records());
-    return found.with(records);
+    process = new ReplicaProcess(world, network, machine, output, given);
+    process.start();
   }
 
   /** Starts the process unless another fault keeps it down. */
@@ -121,13 +90,29 @@ public final class ReplicaNode {
       return;
     }
     downUntil = until;
-    process = null;
-    machine.powerDown();
+    close();
     network.losePending(id);
     if (output == null) {
       world.saw(new Sighting.Crashed(id));
     }
     machine.trace("dies");
+  }
+
+  /** The process ends, and nobody hears of it. */
+  void close() {
+    ReplicaProcess last = process;
+    process = null;
+    machine.powerDown();
+    if (last != null) {
+      last.unwind();
+    }
+  }
+
+  /** The process is stopped in order, and started again no sooner than at this time. */
+  public void shutDown(long until) {
+    if (isRunning()) {
+      process.shutDown(() -> dieUntil(until));
+    }
   }
 
   /** It died by itself, and somebody will start it again. */
@@ -148,7 +133,7 @@ public final class ReplicaNode {
 
   /** The replica is told that it will stop. */
   public void handOver() {
-    if (machine.isUp()) {
+    if (isRunning()) {
       process.handOver();
     }
   }
@@ -158,8 +143,18 @@ public final class ReplicaNode {
   /** The machine loses power. */
   public void powerCycle(long until) {
     kill(until);
-    machine.disk().powerCycle(world.storage());
-    if (machine.disk().isLost()) {
+    cutPower(world.storage());
+  }
+
+  /** The same, and nothing survives that is not synced. */
+  public void powerCycleLosingUnsynced(long until) {
+    kill(until);
+    cutPower(null);
+  }
+
+  private void cutPower(SplittableRandom survivalOrNull) {
+    machine.disk().cutPower(survivalOrNull);
+    if (!world.config().durable() && machine.lives() > 0) {
       machine.forgets();
     }
   }
@@ -170,13 +165,14 @@ public final class ReplicaNode {
     if (machine.disk().rot(world.storage())) {
       machine.forgets();
       world.figures().happened("log-damaged");
+      saw(new Sighting.Damaged(id));
     }
   }
 
   /** Bits of the newest checkpoint flip while the process is down. */
   public void rotCheckpoint(long until) {
     kill(until);
-    if (machine.disk().rotCheckpoint()) {
+    if (machine.disk().rotCheckpoint(world.storage())) {
       world.figures().happened("checkpoint-damaged");
     }
   }
@@ -201,7 +197,41 @@ public final class ReplicaNode {
    * @param endpoint as in {@link SimLoop#isBusyFor}
    */
   boolean defers(int endpoint, EventQueue.Event event) {
-    return machine.defers(event) || process.loop().isBusyFor(endpoint, event);
+    return !isRunning()
+        || machine.defers(event)
+        || process.environment().loop().isBusyFor(endpoint, event);
+  }
+
+  /** A frame of a peer's storage arrives. False if nobody is there to take it. */
+  boolean takeFrame(int from, byte[] frame, EventQueue.Event event) {
+    if (!isUp() || !process.takesFrames()) {
+      return false;
+    }
+    if (!machine.defers(event) && !process.environment().loop().isBusyFor(from, event)) {
+      process.receiveFrame(from, frame);
+    }
+    return true;
+  }
+
+  /**
+   * The process dies, and the log keeps only these records, as a careless administrator could do
+   * it.
+   */
+  public void keepRecords(Predicate<Record> kept) {
+    kill(0);
+    machine.disk().keep(kept);
+    saw(new Sighting.Damaged(id));
+  }
+
+  void saw(Sighting sighting) {
+    if (output == null) {
+      world.saw(sighting);
+    }
+  }
+
+  /** Whether a process is up, and has finished its start. */
+  public boolean isRunning() {
+    return isUp() && process.isAlive() && process.isListening();
   }
 
   /** The running process. Only while it {@link #isUp}. */
@@ -217,27 +247,29 @@ public final class ReplicaNode {
     return machine.isUp();
   }
 
-  /** The core, or null while the process is down. */
+  /** The core, or null while the process is down or starts. */
   public Replica replicaOrNull() {
-    return process == null ? null : process.replica();
+    return process == null || !process.isListening() ? null : process.replica();
   }
 
   public long lastDelivered() {
-    return process == null ? 0 : process.replica().lastDelivered();
+    return replicaOrNull() == null ? 0 : process.replica().lastDelivered();
   }
 
   /** The view in which it works, or the first one before it runs. */
   View view() {
-    return process == null ? world.config().view() : process.replica().status().view();
+    return replicaOrNull() == null ? world.config().view() : process.replica().status().view();
   }
 
   public long regency() {
-    return process == null ? 0 : process.replica().regency();
+    return replicaOrNull() == null ? 0 : process.replica().regency();
   }
 
   public String describe() {
     return machine.name()
         + machine.condition()
-        + (process == null ? "" : " " + process.replica().inspect().describe());
+        + (process == null
+            ? ""
+            : " " + (process.isListening() ? process.replica().inspect().describe() : "starting"));
   }
 }

@@ -1,486 +1,376 @@
 package dev.lockstep.simulator.machine;
 
-import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.Statements;
+import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.CoreStatus;
 import dev.lockstep.protocol.replica.Replica;
-import dev.lockstep.protocol.replica.ReplicaConfig;
+import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.replica.ReplicaAssembly;
+import dev.lockstep.replica.StopSwitch;
 import dev.lockstep.simulator.Sighting;
 import dev.lockstep.simulator.Violation;
-import dev.lockstep.simulator.plan.LeaseDraw;
 import dev.lockstep.simulator.plan.RunConfig;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
-/**
- * One process of a replica: hosts the real {@link Replica}, and feeds it with events, one after the
- * other. What the core wants done is in {@link ReplicaPorts}.
- */
-final class ReplicaProcess implements SimReplica {
-  /** A timer fires no sooner than this after it is set. */
-  private static final long TIMER_GRAIN = 20;
-
+/** One process of a replica: the real {@link ReplicaAssembly} in a {@link SimEnvironment}. */
+final class ReplicaProcess implements SimReplica, StopSwitch {
   /** Looking at everything that is held takes time. */
   private static final int HOLDINGS_REPORTED_EVERY = 8;
 
-  private static final long NEVER = Long.MAX_VALUE;
-
   private final World world;
+  private final SimNetwork network;
   private final Machine machine;
   private final int id;
-
-  /** Which of the machine's processes it is. */
-  private final int life;
-
-  private final Replica replica;
+  private final SimEnvironment environment;
   private final SimLoop loop;
-  private final SimExecution execution;
-  private final ReplicaPorts ports;
+  private final SimLinks links;
+  private final ReplicaAssembly assembly;
 
-  /** ACCEPTs that were signed or checked, of which the core was not told yet. */
-  private final ArrayDeque<Runnable> answers = new ArrayDeque<>();
+  /** Of the records that the checkers have not seen confirmed. */
+  private final ArrayDeque<Long> tickets = new ArrayDeque<>();
 
-  private final boolean checksClients;
-  private final int bundle;
+  /** What the disk held before a mutant made it forget; null otherwise. */
+  private List<Record> remembered;
 
-  /** What the monotonic clock showed when virtual time began. */
-  private final long clockBase;
+  private Replica replica;
+  private String stopReason;
+  private boolean isListening;
+  private boolean takesFrames;
+  private int turns;
+  private boolean hasInstalled;
 
-  private final int clockSpeed;
-
-  private long wakeAt = NEVER;
-  private boolean flushDue;
-  private int flushes;
-
-  /** What the event that is under way has taken so far, in nanoseconds, without its checks. */
-  private long spent;
-
-  /** How many signatures had been checked when it began. */
-  private long checkedBefore;
-
-  /** What the core said of its state when it was last looked at. */
+  /** It has installed a state, and the checkers have not heard yet that this is proved. */
   private boolean tentative;
 
   /**
    * @param output where what the core says goes instead of the network; null for a correct replica
+   * @param views what it trusts while it has none of its own
    */
   ReplicaProcess(
       World world,
       SimNetwork network,
       Machine machine,
       CoreOutput output,
-      SimService service,
-      long clockBase) {
+      List<CertifiedView> views) {
     this.world = world;
+    this.network = network;
     this.machine = machine;
-    this.clockBase = clockBase;
-    clockSpeed = LeaseDraw.clockSpeed(world.config(), machine.id());
     id = machine.id();
-    life = machine.lives();
-    RunConfig config = world.config();
-    bundle = config.network().bundle();
-    checksClients = config.view().requestsAreSigned();
-    Signer signer = world.crypto().replicaSigner(id);
-    loop = new SimLoop(world, this);
-    execution = new SimExecution(world, this, service);
-    ports = new ReplicaPorts(world, network, machine, this, output, execution, signer);
-    replica =
-        new Replica(
-            new ReplicaConfig(
-                id,
-                RunConfig.CLUSTER,
-                config.view(),
-                config.timing(),
-                config.budgets(),
-                world.crypto().secretDigest(id * 2L + machine.twin()),
-                config.checkpointing()),
-            world.rules(),
-            signer,
-            world.flaw().verifier(world.crypto()),
-            ports);
+    environment = new SimEnvironment(world, machine, this::failed);
+    loop = environment.loop();
+    links = new SimLinks(world, network, machine, this, environment, output);
+    SimService service = SimService.of(world, machine, this);
+    SimSetup setup =
+        new SimSetup(world, machine, this, machine.disk().mount(environment), views, service);
+    assembly = new ReplicaAssembly(setup, environment, links, this, new CompositeMeterRegistry());
   }
 
-  void start(StartState state) {
-    if (isCorrect()) {
-      world.saw(new Sighting.Started(id, state));
-      world.saw(new Sighting.Clock(id, machine.wall()));
-    }
-    if (world.isTracing()) {
-      Checkpoint newest = state.checkpoint();
-      world.trace(
-          machine.name(),
-          "starts "
-              + state.kind()
-              + " with "
-              + state.records().size()
-              + " records"
-              + (newest == null ? "" : " after a checkpoint of " + newest.instance()));
-    }
-    StartState seen = Restart.seenByTheCore(state, world.flaw());
-    work(
-        Costs.TASK_NANOS,
-        () -> {
-          // As a real host does with a long log: decisions ahead of the start, in parts.
-          List<Record> rest = new ArrayList<>();
-          int ahead = seen.records().size() / 2;
-          for (Record record : seen.records()) {
-            if (ahead-- > 0 && record instanceof Record.Decided decided) {
-              replica.replay(seen, List.of(decided), monotonic(), machine.wall());
-            } else {
-              rest.add(record);
-            }
-          }
-          replica.start(seen.with(rest), monotonic(), machine.wall());
-          execution.tellDeadline();
-        });
-    after();
+  // ---- its life
+
+  void start() {
+    remembered = machine.disk().forget(world.flaw());
+    environment.queue("main").execute(this::boot);
   }
 
+  private void boot() {
+    try {
+      assembly.start(List::of);
+    } catch (IOException | InterruptedException e) {
+      stop("its start failed: " + e.getMessage());
+      return;
+    }
+    if (isAlive()) {
+      machine.disk().onRepaired();
+      environment.onBooted();
+      isListening = true;
+      listenForFrames(replica().peers());
+      network.announceStart(id, machine.lives() > 1);
+    }
+  }
+
+  /** The start has read the disk, and is about to make the core. */
+  Actions watch(Actions ports) {
+    StartState found = assembly.found();
+    if (found.kind() == StartState.Kind.LOST) {
+      machine.forgets();
+    }
+    if (machine.isCorrect()) {
+      saw(
+          new Sighting.Started(
+              id, found.with(remembered == null ? machine.disk().records() : remembered)));
+      saw(new Sighting.Clock(id, machine.wall()));
+    }
+    Checkpoint newest = found.checkpoint();
+    machine.trace(
+        "starts "
+            + found.kind()
+            + (newest == null ? "" : " after a checkpoint of " + newest.instance()));
+    return new WatchedPorts(world, machine, this, ports);
+  }
+
+  /** It is told to stop, and closes its files in order. */
+  void shutDown(Runnable then) {
+    stopReason = "closed";
+    isListening = false;
+    takesFrames = false;
+    environment
+        .queue("close")
+        .execute(
+            () -> {
+              assembly.endWork();
+              assembly.closeFiles(() -> {});
+              world.schedule(
+                  environment.reached(),
+                  () -> {
+                    if (isAlive()) {
+                      then.run();
+                    }
+                  });
+            });
+  }
+
+  /** It has died. */
+  void unwind() {
+    environment.unwind();
+  }
+
+  @Override
+  public void stop(String why) {
+    if (stopReason != null || !isAlive()) {
+      return;
+    }
+    stopReason = why;
+    if (environment.hasDiskFailed()) {
+      machine.stopForDisk();
+    } else if (environment.isBooting() && machine.disk().isDamaged()) {
+      machine.stopForRepair(why);
+    } else {
+      machine.halt(why);
+      unwind();
+    }
+  }
+
+  /** Nothing may throw, whatever it is fed. */
+  @Override
+  public void failed(Throwable e) {
+    if (e instanceof Violation violation) {
+      world.fail(violation);
+    } else if (isAlive() && !environment.hasDiskFailed()) {
+      StringWriter stack = new StringWriter();
+      e.printStackTrace(new PrintWriter(stack));
+      world.fail(new Violation("EXCEPTION", machine.name() + " threw " + stack));
+    }
+    stop("internal error: " + e);
+  }
+
+  @Override
+  public String reasonOrNull() {
+    return stopReason;
+  }
+
+  // ---- what others ask
+
+  /** Null until the start has made it. One that has halted can still be asked. */
   Replica replica() {
+    if (replica == null) {
+      replica = assembly.coreOrNull();
+    }
     return replica;
   }
 
-  ReplicaPorts ports() {
-    return ports;
+  ReplicaAssembly assembly() {
+    return assembly;
+  }
+
+  SimEnvironment environment() {
+    return environment;
+  }
+
+  SimLinks links() {
+    return links;
   }
 
   int id() {
     return id;
   }
 
-  String name() {
-    return machine.name();
+  boolean isAlive() {
+    return environment.isAlive();
   }
 
-  boolean isCorrect() {
-    return machine.isCorrect();
-  }
-
-  private long monotonic() {
-    return world.now() * clockSpeed / LeaseDraw.EXACT + clockBase;
-  }
-
-  /** The first virtual time at which the monotonic clock shows this. */
-  private long virtual(long monotonic) {
-    long since = Math.max(0, Math.min(monotonic - clockBase, NEVER / 2 / LeaseDraw.EXACT));
-    return (since * LeaseDraw.EXACT + clockSpeed - 1) / clockSpeed;
-  }
-
-  // ---- events
-
-  /**
-   * Lets something happen on the protocol's thread, or as soon as that has time; it is void once
-   * the process is gone.
-   */
-  void at(long time, Runnable action) {
-    world.schedule(time, new Step(action));
-  }
-
-  /** Tells the core something that the protocol's thread has done itself. */
-  void atEndOfTurn(Runnable answer) {
-    answers.add(answer);
-  }
-
-  /** Lets something happen on another thread of the process, which the core does not notice. */
-  void beside(long time, Runnable action) {
-    world.schedule(
-        time,
-        new EventQueue.Event() {
-          @Override
-          public void happen() {
-            if (takes(this)) {
-              action.run();
-            }
-          }
-        });
-  }
-
-  /** Whether the event may happen now: else it is void, or comes again. */
-  boolean takes(EventQueue.Event event) {
-    return machine.runs(life) && !machine.defers(event);
-  }
-
-  SimLoop loop() {
-    return loop;
-  }
-
-  private class Step implements EventQueue.Event {
-    private final Runnable action;
-
-    Step(Runnable action) {
-      this.action = action;
-    }
-
-    @Override
-    public final void happen() {
-      if (!takes(this) || isVoid() || loop.isBusyFor(SimLoop.TASK, this)) {
-        return;
-      }
-      handle(Costs.TASK_NANOS, action);
-      finish();
-    }
-
-    boolean isVoid() {
-      return false;
-    }
-
-    void finish() {
-      after();
-    }
-  }
-
-  private void handle(long nanos, Runnable action) {
-    work(
-        nanos,
-        () -> {
-          replica.onTime(monotonic(), machine.wall());
-          if (isRunning()) {
-            action.run();
-          }
-        });
-  }
-
-  /**
-   * The protocol's thread does something.
-   *
-   * @param nanos what that takes, but for what is sent and for signatures that are checked
-   */
-  private void work(long nanos, Runnable action) {
-    spent = nanos;
-    checkedBefore = world.crypto().verifications();
-    guarded(action);
-    if (isCorrect()) {
-      loop.spend(spent());
-    }
+  /** Whether its start has ended. */
+  boolean isListening() {
+    return isListening;
   }
 
   /** What happens now takes so much more. */
   void spend(long nanos) {
-    spent += nanos;
+    environment.spend(nanos);
   }
 
-  /** A signature was checked that another thread has to check. */
-  void checksElsewhere() {
-    checkedBefore++;
+  /** Tells the core something, as a task of the protocol loop. */
+  void tell(Consumer<Replica> event) {
+    loop.execute(() -> assembly.feed(event));
   }
 
-  /** When what the core wants now will be done, in microseconds of virtual time. */
-  long whenDone() {
-    return loop.whenFree() + spent() / 1_000;
-  }
-
-  private long spent() {
-    long checks = world.crypto().verifications() - checkedBefore;
-    return machine.takes(spent + checks * world.config().network().crypto() * 1_000);
-  }
-
-  private boolean isRunning() {
-    return machine.runs(life);
-  }
-
-  /** No event of a core may throw, whatever it is fed. */
-  private void guarded(Runnable action) {
-    try {
-      action.run();
-    } catch (Violation e) {
-      throw e;
-    } catch (RuntimeException e) {
-      StringWriter stack = new StringWriter();
-      e.printStackTrace(new PrintWriter(stack));
-      throw new Violation("EXCEPTION", machine.name() + " threw " + stack);
-    }
-  }
-
-  /** What a host does after each event: sooner or later a flush, and the next timer. */
-  private void after() {
-    if (!isRunning()) {
-      return;
-    }
-    if (bundle == 0) {
-      work(0, this::flush);
-      if (isRunning()) {
-        arm();
-      }
-    } else if (!flushDue) {
-      flushDue = true;
-      world.schedule(world.now() + world.hardware().nextInt(bundle), new Flush());
-    }
-  }
-
-  private void flush() {
-    replica.endTurn();
-    while (isRunning() && !answers.isEmpty()) {
-      answers.poll().run();
-      if (isRunning() && answers.isEmpty()) {
-        replica.endTurn();
-      }
-    }
-    execution.endTurn();
-    if (isCorrect() && isRunning() && ++flushes % HOLDINGS_REPORTED_EVERY == 0) {
-      reportHoldings();
-    }
-    if (machine.isAmnesiac() && isRunning() && !replica.status().isLearner()) {
-      machine.recovered();
-    }
-  }
-
-  private final class Flush extends Step {
-    Flush() {
-      super(
-          () -> {
-            flushDue = false;
-            flush();
-          });
-    }
-
-    /** Not what comes after other events, which would ask for the next flush. */
-    @Override
-    void finish() {
-      if (isRunning()) {
-        arm();
-      }
-    }
-  }
-
-  private void arm() {
-    long deadline = replica.nextDeadline();
-    if (deadline == NEVER) {
-      return;
-    }
-    long at = Math.max(world.now() + TIMER_GRAIN, virtual(deadline));
-    if (at < wakeAt) {
-      wakeAt = at;
-      world.schedule(at, new Wake(at));
-    }
-  }
-
-  private final class Wake extends Step {
-    private final long at;
-
-    Wake(long at) {
-      super(() -> wakeAt = NEVER);
-      this.at = at;
-    }
-
-    /** An earlier one was set since. */
-    @Override
-    boolean isVoid() {
-      return wakeAt != at;
-    }
-  }
+  // ---- what the network brings
 
   @Override
   public void receive(int from, Message.ReplicaMessage message) {
-    if (isCorrect()) {
-      world.saw(new Sighting.Received(from, id, message));
-    }
+    saw(new Sighting.Received(from, id, message));
     long began = world.handlingListenerOrNull() == null ? 0 : System.nanoTime();
-    long taking = Costs.received(Costs.bytes(message));
-    handle(
-        taking,
-        () -> {
-          world.flaw().receives(replica, message);
-          replica.onMessage(from, message);
-        });
-    if (isCorrect()) {
-      loop.account(from, spent() - taking);
+    long took =
+        loop.handle(
+            Costs.received(Costs.bytes(message)),
+            () -> {
+              if (world.flaw() != Flaw.NONE) {
+                assembly.feed(core -> world.flaw().receives(core, message));
+              }
+              assembly.onMessage(from, message);
+              if (machine.isCorrect() && began != 0) {
+                world.handlingListenerOrNull().handled(message, System.nanoTime() - began);
+              }
+            });
+    if (machine.isCorrect()) {
+      loop.account(from, took);
     }
-    if (isCorrect() && began != 0) {
-      world.handlingListenerOrNull().handled(message, System.nanoTime() - began);
-    }
-    after();
   }
 
   @Override
   public void receiveFromClient(ClientId client, Message.FromClient message) {
-    if (message instanceof Message.ClientRequest request) {
-      receiveRequest(client, request);
-    } else if (message instanceof Message.FetchViews fetch) {
-      handle(Costs.received(Costs.bytes(message)), () -> replica.onFetchViews(client, fetch));
-      after();
+    if (message instanceof Message.ClientRequest sent) {
+      Request request = sent.request();
+      if (request.kind() == Request.Kind.UNORDERED) {
+        saw(new Sighting.ReadArrived(id, request.digest()));
+      } else if (world.config().view().requestsAreSigned()
+          && !world
+              .crypto()
+              .client(
+                  request.client(),
+                  Statements.request(RunConfig.CLUSTER, request.digest()),
+                  request.signature())) {
+        return;
+      }
     }
-  }
-
-  private void receiveRequest(ClientId client, Message.ClientRequest message) {
-    Request request = message.request();
-    if (checksClients
-        && request.kind() != Request.Kind.UNORDERED
-        && !world
-            .crypto()
-            .client(
-                request.client(),
-                Statements.request(RunConfig.CLUSTER, request.digest()),
-                request.signature())) {
-      return;
-    }
-    if (request.kind() == Request.Kind.UNORDERED && isCorrect()) {
-      world.saw(new Sighting.ReadArrived(id(), request.digest()));
-    }
-    handle(Costs.TASK_NANOS, () -> replica.onClientRequest(client, message));
-    after();
-  }
-
-  void handOver() {
-    handle(Costs.TASK_NANOS, replica::handOver);
-    after();
+    loop.handle(Costs.TASK_NANOS, () -> assembly.onClientMessage(client, message));
   }
 
   @Override
   public void reconnected(int peer) {
-    handle(Costs.TASK_NANOS, () -> replica.onReconnect(peer));
-    after();
+    loop.handle(Costs.TASK_NANOS, () -> assembly.onConnected(peer));
   }
 
   void disconnected(int peer) {
-    handle(Costs.TASK_NANOS, () -> replica.onDisconnect(peer));
-    after();
+    loop.handle(Costs.TASK_NANOS, () -> assembly.onDisconnected(peer));
+  }
+
+  void handOver() {
+    assembly.handOver();
+  }
+
+  /** Its storage asks these replicas, and learns from a lost frame that one is out of reach. */
+  void listenForFrames(List<Integer> peers) {
+    takesFrames = true;
+    peers.stream()
+        .filter(peer -> peer != id)
+        .forEach(peer -> assembly.onFramesConnected(peer, true));
+  }
+
+  boolean takesFrames() {
+    return takesFrames;
+  }
+
+  void receiveFrame(int from, byte[] frame) {
+    loop.handle(Costs.received(frame.length), () -> assembly.onFrame(from, frame));
+  }
+
+  void loseFrames(int peer) {
+    if (takesFrames) {
+      assembly.onFramesConnected(peer, false);
+      assembly.onFramesConnected(peer, true);
+    }
   }
 
   // ---- what the checkers see of it
 
-  private void reportHoldings() {
-    CoreStatus status = replica.status();
-    int most = 0;
-    for (View.Member member : status.view().members()) {
-      most = Math.max(most, replica.inspect().sponsoredRequests(member.replica()));
+  /** They see only correct replicas, and nothing of one that is as good as dead. */
+  void saw(Sighting sighting) {
+    if (machine.isCorrect() && isAlive()) {
+      world.saw(sighting);
     }
-    world.saw(new Sighting.Held(id, status.openInstances(), most, status.pendingRequests()));
   }
 
-  /** It took up a state of others, which may be anything until it is proved. */
-  void becameTentative() {
-    tentative = true;
+  void onPersisting(long ticket, Record record) {
+    tickets.add(ticket);
+    saw(new Sighting.Persisting(id, ticket, record));
   }
 
-  /**
-   * Whether what it delivers and executes is what a correct replica has. A state that is not proved
-   * may be anything.
-   */
+  /** Before anything that a replica may do only with a durable record, or a proved state. */
+  void beforeAction() {
+    noteConfirmed();
+    noteProved(0);
+  }
+
+  private void noteConfirmed() {
+    long confirmed = 0;
+    while (!tickets.isEmpty() && assembly.isConfirmed(tickets.peek())) {
+      confirmed = tickets.poll();
+    }
+    if (confirmed > 0) {
+      saw(new Sighting.Persisted(id, confirmed));
+    }
+  }
+
+  /** It takes up a state of others, which may be anything until it is proved. */
+  void onInstall() {
+    hasInstalled = true;
+  }
+
+  private void noteProved(int unreported) {
+    if (hasInstalled && replica().status().isTentative()) {
+      tentative = true;
+    } else if (tentative) {
+      hasInstalled = false;
+      tentative = false;
+      saw(new Sighting.Proved(id, replica().lastDelivered() - unreported));
+    }
+  }
+
+  /** Whether the batch that it delivers now is what a correct replica has. */
   boolean reportsState() {
-    if (isCorrect() && tentative && !replica.status().isTentative()) {
-      tentative = false;
-      world.saw(new Sighting.Proved(id, replica.lastDelivered() - 1));
-    }
-    return isCorrect() && !replica.status().isTentative();
+    noteConfirmed();
+    noteProved(1);
+    return machine.isCorrect() && !tentative;
   }
 
-  /** Before anything that a replica may do only once its state is proved. */
-  void noteProved() {
-    if (tentative && isRunning() && !replica.status().isTentative()) {
-      tentative = false;
-      if (isCorrect()) {
-        world.saw(new Sighting.Proved(id, replica.lastDelivered()));
+  void onTurnEnded() {
+    if (!isListening || !isAlive()) {
+      return;
+    }
+    beforeAction();
+    if (machine.isCorrect() && ++turns % HOLDINGS_REPORTED_EVERY == 0) {
+      CoreStatus status = replica().status();
+      int most = 0;
+      for (View.Member member : status.view().members()) {
+        most = Math.max(most, replica().inspect().sponsoredRequests(member.replica()));
       }
+      saw(new Sighting.Held(id, status.openInstances(), most, status.pendingRequests()));
+    }
+    if (machine.isAmnesiac() && !replica().status().isLearner()) {
+      machine.recovered();
     }
   }
 }

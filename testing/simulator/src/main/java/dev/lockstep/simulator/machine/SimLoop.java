@@ -1,7 +1,9 @@
 package dev.lockstep.simulator.machine;
 
 import dev.lockstep.simulator.Sighting;
+import dev.lockstep.storage.TaskQueue;
 import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The thread of one process that owns the protocol: it takes one event after the other, and each
@@ -10,7 +12,7 @@ import java.util.ArrayDeque;
  * <p>What arrives meanwhile waits: the messages of each peer in their channel, the rest among the
  * tasks. As in the real process channels are served in turn, each for a while, and then the tasks.
  */
-final class SimLoop {
+final class SimLoop implements TaskQueue {
   /** Stands for the endpoint of whatever no peer has caused. */
   static final int TASK = Integer.MAX_VALUE;
 
@@ -20,7 +22,15 @@ final class SimLoop {
   private static final long SECOND = 1_000_000;
 
   private final World world;
-  private final ReplicaProcess process;
+  private final Machine machine;
+  private final SimEnvironment environment;
+
+  /** Those whose time has come, in their order. */
+  private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+
+  private final RunTasks runTasks = new RunTasks();
+  private boolean areTasksDue;
+  private boolean isWorking;
 
   /** Of each replica by its id; behind them the tasks. */
   private final ArrayDeque<EventQueue.Event>[] queues;
@@ -44,9 +54,10 @@ final class SimLoop {
   private long freeAt;
 
   @SuppressWarnings({"unchecked", "rawtypes"})
-  SimLoop(World world, ReplicaProcess process) {
+  SimLoop(World world, Machine machine, SimEnvironment environment) {
     this.world = world;
-    this.process = process;
+    this.machine = machine;
+    this.environment = environment;
     queues = new ArrayDeque[world.replicas() + 1];
     worked = new long[world.replicas()];
     for (int i = 0; i < queues.length; i++) {
@@ -79,11 +90,92 @@ final class SimLoop {
     return Math.max(world.now(), freeAt / 1_000);
   }
 
+  /** Something arrives that takes so long to receive. Returns what handling it took beyond that. */
+  long handle(long nanos, Runnable event) {
+    long took = work(nanos, event);
+    int bundle = environment.isBooting() ? 0 : world.config().network().bundle();
+    if (bundle == 0) {
+      work(0, this::drain);
+    } else if (!areTasksDue) {
+      // What arrives until then belongs to the same turn.
+      areTasksDue = true;
+      world.schedule(world.now() + world.hardware().nextInt(bundle), runTasks);
+    }
+    return took - machine.takes(nanos);
+  }
+
+  private long work(long nanos, Runnable event) {
+    isWorking = true;
+    long took =
+        environment.run(
+            null,
+            () -> {
+              environment.spend(nanos);
+              event.run();
+            });
+    isWorking = false;
+    if (machine.isCorrect()) {
+      spend(took);
+    }
+    return took;
+  }
+
+  private void drain() {
+    while (!tasks.isEmpty() && environment.isAlive()) {
+      tasks.remove().run();
+    }
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    if (environment.isOnLoop()) {
+      add(task);
+    } else {
+      world.schedule(environment.reached(), () -> arrive(task));
+    }
+  }
+
+  @Override
+  public void schedule(Runnable task, long nanos) {
+    world.schedule(environment.after(nanos), () -> arrive(task));
+  }
+
+  @Override
+  public CompletableFuture<Void> end() {
+    return CompletableFuture.runAsync(() -> {}, this);
+  }
+
+  private void add(Runnable task) {
+    tasks.add(task);
+    if (!isWorking && !areTasksDue) {
+      areTasksDue = true;
+      world.schedule(world.now(), runTasks);
+    }
+  }
+
+  private void arrive(Runnable task) {
+    tasks.add(task);
+    if (!areTasksDue) {
+      areTasksDue = true;
+      runTasks.happen();
+    }
+  }
+
+  private final class RunTasks implements EventQueue.Event {
+    @Override
+    public void happen() {
+      if (environment.takes(this) && !isBusyFor(TASK, this)) {
+        areTasksDue = false;
+        work(Costs.TASK_NANOS, SimLoop.this::drain);
+      }
+    }
+  }
+
   /** What happens now takes so long. */
-  void spend(long nanos) {
+  private void spend(long nanos) {
     freeAt = Math.max(freeAt, world.now() * 1_000) + nanos;
     turnNanos += nanos;
-    world.figures().worked(process.id(), nanos);
+    world.figures().worked(machine.id(), nanos);
   }
 
   /**
@@ -94,7 +186,7 @@ final class SimLoop {
     if (world.now() >= secondEnds) {
       for (int id = 0; id < worked.length; id++) {
         if (worked[id] > 0) {
-          world.saw(new Sighting.Worked(process.id(), id, worked[id] / 1_000));
+          world.saw(new Sighting.Worked(machine.id(), id, worked[id] / 1_000));
         }
         worked[id] = 0;
       }
@@ -115,7 +207,7 @@ final class SimLoop {
   private final class Turn implements EventQueue.Event {
     @Override
     public void happen() {
-      if (!process.takes(this)) {
+      if (!environment.takes(this)) {
         return;
       }
       next = poll();

@@ -60,6 +60,12 @@ public final class SimNetwork {
   interface Endpoints {
     void arrive(int from, int to, Message message, EventQueue.Event event);
 
+    /** A frame of the storage arrives. False if nobody is there to take it. */
+    boolean frame(int from, int to, byte[] frame, EventQueue.Event event);
+
+    /** A frame to or from the peer is lost, so the replica's open questions to it fail. */
+    void lostFrame(int replica, int peer);
+
     /** A correct replica's reply is on its way to a client. */
     void overhear(int from, int to, Message.Reply reply);
 
@@ -202,6 +208,23 @@ public final class SimNetwork {
         && world.isCorrect(from)) {
       receivers.overhear(from, to, reply);
     }
+  }
+
+  /** Sends a frame of the storage. Like TCP, a link loses one only when it is cut. */
+  void sendFrame(int from, int to, byte[] frame, long at) {
+    Link link = link(from, to);
+    long arrival = Math.max(at, link.heldUntil) + link.base + frame.length / bytesPerMicro;
+    world.schedule(
+        arrival,
+        new EventQueue.Event() {
+          @Override
+          public void happen() {
+            if (link.cut > 0 || link.dead || !receivers.frame(from, to, frame, this)) {
+              receivers.lostFrame(from, to);
+              receivers.lostFrame(to, from);
+            }
+          }
+        });
   }
 
   /** Puts a message on its way, whatever the faults. */
@@ -372,11 +395,17 @@ public final class SimNetwork {
     announce(b, a);
   }
 
-  /** Everybody will soon notice that a process came back. */
-  void announceRestart(int replica) {
+  /**
+   * A process listens now. The other replicas will soon notice, and its clients if it came back.
+   */
+  void announceStart(int replica, boolean isRestart) {
     for (int endpoint = 0; endpoint < endpoints; endpoint++) {
-      if (endpoint != replica) {
-        announce(endpoint, replica);
+      if (endpoint >= world.replicas()) {
+        if (isRestart) {
+          announce(endpoint, replica);
+        }
+      } else if (endpoint != replica && !isCut(endpoint, replica)) {
+        announceReconnect(endpoint, replica);
       }
     }
   }

@@ -1,131 +1,153 @@
 package dev.lockstep.simulator.machine;
 
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Recoverable;
+import dev.lockstep.api.SingleExecutable;
+import dev.lockstep.api.Snapshot;
+import dev.lockstep.api.VersionedService;
 import dev.lockstep.histories.KvOperation;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
-import dev.lockstep.protocol.bytes.Encoder;
-import dev.lockstep.protocol.message.Bundle;
-import dev.lockstep.protocol.message.ClientId;
-import dev.lockstep.protocol.message.Message;
-import dev.lockstep.protocol.message.Request;
-import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.port.Delivery.Command;
+import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.SimCrypto;
+import dev.lockstep.storage.rolling.RollingStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 
 /**
  * The replicated service of the simulation: registers (see {@link KvOperation}). Everything that a
  * delivery tells it goes into its state, so that a difference between replicas anywhere shows in
- * the hash.
- *
- * <p>In some runs it pushes the result of each write to a register of correct clients: to the first
- * client for even registers, to the second for odd ones. In those runs it also sets a deadline
- * after its commands, and its reads ask for the time.
+ * the hash. It has every version, and where the rules allow it, one migration in three fails.
  */
-final class SimService {
+class SimService implements SingleExecutable, Recoverable, VersionedService {
   // Registers that no client writes.
-  private static final long TIME = Long.MIN_VALUE;
-  private static final long DEADLINE = Long.MIN_VALUE + 1;
+  static final long TIME = Long.MIN_VALUE;
+  static final long DEADLINE = Long.MIN_VALUE + 1;
 
-  /** How far ahead it sets a deadline; 0 if it does not use the time. */
-  private final long delayMicros;
+  private static final int INSTALLS_PER_FAILURE = 10;
+  private static final int HEAD_BYTES = 29;
 
-  private final Map<Long, Long> registers = new HashMap<>();
-  private long history;
-  private long contents;
-  private long executed;
+  /** All of it but the store. */
+  static final class State {
+    final TreeMap<Long, Long> registers = new TreeMap<>();
+    long history;
+    long contents;
+    long executed;
 
-  /** How often a result is pushed: 0 or 1, unless the state is forged. First byte of a snapshot. */
-  private int copies;
+    /**
+     * How often a result is pushed: 0 or 1, unless the state is forged. First byte of a snapshot.
+     */
+    int copies;
 
-  /** Of the next command within its batch. */
-  private int position;
+    State copy() {
+      State copy = new State();
+      copy.registers.putAll(registers);
+      copy.history = history;
+      copy.contents = contents;
+      copy.executed = executed;
+      copy.copies = copies;
+      return copy;
+    }
+  }
+
+  final World world;
+  final ReplicaProcess process;
+  State state = new State();
+
+  private final Machine machine;
 
   /** What a state has beside its registers: it makes transfers long. */
   private final int ballast;
 
-  /** Of the longest result that can be sent. */
-  private final int resultBytes;
-
   /** Null unless the run has rolling checkpoints. */
   private final SimStore store;
 
-  SimService(
-      int ballast, int resultBytes, boolean pushes, long timeoutMicros, SimStore storeOrNull) {
-    delayMicros = pushes ? 5 * timeoutMicros : 0;
-    store = storeOrNull;
-    copies = pushes ? 1 : 0;
-    this.resultBytes = resultBytes;
-    this.ballast = ballast;
+  /** Of the states after the batches that were executed, and are not delivered yet. */
+  private final TreeMap<Long, Digest> hashes = new TreeMap<>();
+
+  /** Of the present batch. */
+  private View view;
+
+  SimService(World world, Machine machine, ReplicaProcess process) {
+    this.world = world;
+    this.machine = machine;
+    this.process = process;
+    ballast = world.config().network().stateBytes();
+    store =
+        world.config().rolls() ? new SimStore(world.config().checkpointing().pieceBytes()) : null;
   }
 
-  /** Executes all commands of a batch, and adds what they push to the list. */
-  List<Bytes> execute(Delivery delivery, List<ClientPush> pushes) {
-    executed = delivery.instance();
-    position = 0;
+  static SimService of(World world, Machine machine, ReplicaProcess process) {
+    return world.config().workload().pushes()
+        ? new PushingService(world, machine, process)
+        : new SimService(world, machine, process);
+  }
+
+  RollingStore storeOrNull() {
+    return store == null ? null : store.store();
+  }
+
+  @Override
+  public boolean isQuick() {
+    return world.config().network().quick();
+  }
+
+  @Override
+  public boolean allowsTentativeExecution() {
+    return true;
+  }
+
+  private void work(int requests) {
+    for (int i = 0; i < requests; i++) {
+      process.spend(1_000 * World.around(world.hardware(), world.config().network().execution()));
+    }
+  }
+
+  /** Before the commands of a batch. */
+  void begin(Delivery delivery) {
+    hashes.put(state.executed, stateHash());
+    view = delivery.view();
+    state.executed = delivery.instance();
     note(delivery.instance());
     note(delivery.timestampMicros());
     note(delivery.nonceSeed().a() ^ delivery.nonceSeed().d());
     note(delivery.regency());
     note(delivery.leader());
-    if (delayMicros > 0) {
-      passTime(delivery);
-    }
-    List<Bytes> results = new ArrayList<>(delivery.commands().size());
     for (Command command : delivery.commands()) {
       note(command.request().digest().a());
       note(command.session());
       note(command.sequence());
       note(command.index());
-      if (store != null) {
-        store.change(history);
-      }
-      results.add(
-          Bundle.execute(
-              command.request(), each -> apply(new Bytes(each), pushes).array(), resultBytes));
     }
-    if (store != null) {
-      store.change(history);
-    }
-    return results;
-  }
-
-  private void passTime(Delivery delivery) {
-    registers.put(TIME, delivery.timestampMicros());
-    if (deadline() <= delivery.timestampMicros()) {
-      registers.remove(DEADLINE);
-    }
-    if (!delivery.commands().isEmpty()) {
-      registers.putIfAbsent(DEADLINE, delivery.timestampMicros() + delayMicros);
-    }
-  }
-
-  long deadline() {
-    return registers.getOrDefault(DEADLINE, Long.MAX_VALUE);
-  }
-
-  /** What a read sees, or -1. */
-  long time() {
-    return registers.getOrDefault(TIME, -1L);
+    changeStore();
+    work(delivery.size());
   }
 
   private void note(long value) {
-    history = SimCrypto.mix(history, value);
+    state.history = SimCrypto.mix(state.history, value);
   }
 
-  private Bytes apply(Bytes encoded, List<ClientPush> pushes) {
-    int at = position++;
-    KvOperation operation = KvOperation.decodeOrNull(encoded);
-    if (operation == null) {
-      return Bytes.EMPTY;
+  private void changeStore() {
+    if (store != null) {
+      store.change(state.history);
     }
-    long old = registers.getOrDefault(operation.key(), 0L);
+  }
+
+  @Override
+  public byte[] executeOrdered(byte[] command, MessageContext context) {
+    note(context.serviceVersion());
+    changeStore();
+    KvOperation operation = KvOperation.decodeOrNull(new Bytes(command));
+    if (operation == null) {
+      return new byte[0];
+    }
+    long old = state.registers.getOrDefault(operation.key(), 0L);
     long result =
         switch (operation.code()) {
           case GET, PUT -> old;
@@ -142,88 +164,162 @@ final class SimService {
       }
       case GET -> {}
     }
-    Bytes answer = result(result, operation.replyPadding());
-    if (!operation.isRead() && operation.key() < KvOperation.FIRST_BYZANTINE_KEY) {
-      ClientId subscriber = World.clientId(Math.floorMod(operation.key(), 2));
-      for (int index = 0; index < copies; index++) {
-        pushes.add(new ClientPush(subscriber, new Message.Push(executed, at, index, answer)));
-      }
-    }
-    return answer;
+    return result(result, operation.replyPadding());
   }
 
   private void set(long key, long old, long value) {
-    contents ^= SimCrypto.mix(key, old) ^ SimCrypto.mix(key, value);
-    registers.put(key, value);
+    state.contents ^= SimCrypto.mix(key, old) ^ SimCrypto.mix(key, value);
+    state.registers.put(key, value);
   }
 
-  private static Bytes result(long value, int padding) {
-    return new Bytes(new Encoder(8 + padding).i64(value).raw(new byte[padding]).toByteArray());
+  private static byte[] result(long value, int padding) {
+    return ByteBuffer.allocate(8 + padding).putLong(value).array();
   }
 
-  /** Answers a read; changes nothing, whatever is asked. */
-  Bytes read(Request request) {
-    return Bundle.execute(request, each -> read(new Bytes(each)).array(), resultBytes);
+  /** Changes nothing, whatever is asked. */
+  @Override
+  public byte[] executeUnordered(byte[] query, MessageContext context) {
+    work(1);
+    KvOperation operation = KvOperation.decodeOrNull(new Bytes(query));
+    return operation == null || !operation.isRead()
+        ? new byte[0]
+        : result(state.registers.getOrDefault(operation.key(), 0L), operation.replyPadding());
   }
 
-  private Bytes read(Bytes encoded) {
-    KvOperation operation = KvOperation.decodeOrNull(encoded);
-    if (operation == null || !operation.isRead()) {
-      return Bytes.EMPTY;
+  // ---- versions
+
+  @Override
+  public int oldestVersion() {
+    return 1;
+  }
+
+  @Override
+  public int version() {
+    return Integer.MAX_VALUE;
+  }
+
+  @Override
+  public void onUpgrade(int version) {
+    note(version);
+    changeStore();
+    if (view.rulesVersion() >= RulesVersion.FOURTH
+        && Math.floorMod(world.config().seed() + view.serviceVersion(), 3) == 0) {
+      world.figures().happened("migration-failed");
+      throw new IllegalStateException("half of the state is migrated");
     }
-    return result(registers.getOrDefault(operation.key(), 0L), operation.replyPadding());
+  }
+
+  // ---- the state
+
+  @Override
+  public Snapshot snapshot() {
+    State then = state.copy();
+    return new Snapshot() {
+      @Override
+      public void writeTo(OutputStream out) throws IOException {
+        out.write(encode(world.flaw().checkpointsDeliveredState() ? then : state));
+      }
+
+      @Override
+      public boolean revert() {
+        replace(then.copy());
+        return true;
+      }
+    };
+  }
+
+  private void replace(State next) {
+    state = next;
+    if (store != null) {
+      store.onReplaced();
+    }
   }
 
   /** The whole state, in one form only. */
-  byte[] snapshot() {
-    Encoder out = new Encoder(64 + 16 * registers.size());
-    out.u8(copies).i64(history).i64(contents).i64(executed).i32(registers.size());
-    out.raw(ballast());
-    new TreeMap<>(registers).forEach((key, value) -> out.i64(key).i64(value));
-    return store == null ? out.toByteArray() : store.checkpoint(out.toByteArray());
-  }
-
-  /** Other bytes in each state. */
-  private byte[] ballast() {
-    byte[] bytes = new byte[ballast];
+  private byte[] encode(State of) {
+    ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + ballast + 16 * of.registers.size());
+    out.put((byte) of.copies)
+        .putLong(of.history)
+        .putLong(of.contents)
+        .putLong(of.executed)
+        .putInt(of.registers.size());
+    // Other bytes in each state.
     for (int i = 0; i + 8 <= ballast; i += 8) {
-      ByteBuffer.wrap(bytes).putLong(i, history + i);
+      out.putLong(HEAD_BYTES + i, of.history + i);
     }
-    return bytes;
+    out.position(HEAD_BYTES + ballast);
+    of.registers.forEach((key, value) -> out.putLong(key).putLong(value));
+    return out.array();
   }
 
-  /** Takes up a state; returns false if these are no bytes of one. */
-  boolean restore(byte[] content) {
-    byte[] snapshot = store == null ? content : store.restore(content);
-    ByteBuffer in = ByteBuffer.wrap(snapshot);
-    registers.clear();
-    if (snapshot.length < 29) {
+  /** A state of others takes its time, and sometimes fails for no reason that lies in it. */
+  @Override
+  public void restore(InputStream content) throws IOException {
+    ByteBuffer in = ByteBuffer.wrap(content.readAllBytes());
+    long late = state.history;
+    replace(new State());
+    process.spend(1_000 * World.around(world.hardware(), world.config().network().install()));
+    boolean fails =
+        process.isListening()
+            && (machine.failsInstall()
+                || (!world.isHealed() && world.storage().nextInt(INSTALLS_PER_FAILURE) == 0));
+    if (fails) {
+      world.figures().happened("install-failed");
+    }
+    if ((fails || !read(in)) && world.flaw().noticesFailedInstalls()) {
+      throw new IOException("this is no state of the service");
+    }
+    if (process.isListening() && !world.flaw().installsInTurn()) {
+      state.contents ^= late;
+    }
+  }
+
+  private boolean read(ByteBuffer in) {
+    if (in.remaining() < HEAD_BYTES) {
       return false;
     }
-    copies = in.get();
-    history = in.getLong();
-    contents = in.getLong();
-    executed = in.getLong();
+    state.copies = in.get();
+    state.history = in.getLong();
+    state.contents = in.getLong();
+    state.executed = in.getLong();
     int count = in.getInt();
     if (count < 0 || in.remaining() != ballast + 16L * count) {
       return false;
     }
     in.position(in.position() + ballast);
     for (int i = 0; i < count; i++) {
-      registers.put(in.getLong(), in.getLong());
+      state.registers.put(in.getLong(), in.getLong());
     }
     return true;
   }
 
+  // ---- for the checkers
+
+  long deadline() {
+    return state.registers.getOrDefault(DEADLINE, Long.MAX_VALUE);
+  }
+
+  /** Of the last batch, or -1 if it does not use the time. */
+  long time() {
+    return state.registers.getOrDefault(TIME, -1L);
+  }
+
   long lastInstance() {
-    return executed;
+    return state.executed;
   }
 
   Digest stateHash() {
     return new Digest(
-        history,
-        contents ^ (store == null ? 0 : store.hash()),
-        executed,
-        (long) copies << 32 | registers.size());
+        state.history,
+        state.contents ^ (store == null ? 0 : store.hash()),
+        state.executed,
+        (long) state.copies << 32 | state.registers.size());
+  }
+
+  /** The hash of the state after a batch that is delivered now. Later ones may have run ahead. */
+  Digest takeHashAfter(long instance) {
+    Digest hash = instance == state.executed ? stateHash() : hashes.get(instance);
+    hashes.headMap(instance, true).clear();
+    return hash;
   }
 }

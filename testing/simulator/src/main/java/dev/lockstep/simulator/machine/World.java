@@ -8,12 +8,14 @@ import dev.lockstep.simulator.Observer;
 import dev.lockstep.simulator.Sighting;
 import dev.lockstep.simulator.SimCrypto;
 import dev.lockstep.simulator.Tracer;
+import dev.lockstep.simulator.Violation;
 import dev.lockstep.simulator.plan.RunConfig;
 import dev.lockstep.simulator.plan.RunConfigDraw;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 
 /**
  * What everything in a run has around it: virtual time, chance, the configuration, and those who
@@ -39,6 +41,10 @@ public final class World {
   private boolean healed;
   private boolean wantsLoad = true;
   private HandlingListener handlingListener;
+  private final Baton baton = new Baton();
+
+  /** What was found within the present event. Thrown there, a replica would catch it. */
+  private Violation found;
 
   /**
    * @param tracer null for none
@@ -79,8 +85,52 @@ public final class World {
     return happened;
   }
 
-  /** Lets the next event happen; false when there is none until the given time. */
-  public boolean step(long until) {
+  /**
+   * Lets events happen until the condition holds; false when there is none until the given time.
+   */
+  public boolean runUntil(BooleanSupplier condition, long until) {
+    boolean[] holds = {false};
+    baton.drive(
+        () -> {
+          throwFound();
+          holds[0] = condition.getAsBoolean();
+          return !holds[0] && step(until);
+        });
+    return holds[0];
+  }
+
+  /** Lets time pass. */
+  public void runTo(long time) {
+    runUntil(() -> false, time);
+    now = Math.max(now, time);
+  }
+
+  /** Whether an event is under way. */
+  public boolean isRunning() {
+    return baton.isDriving();
+  }
+
+  Baton baton() {
+    return baton;
+  }
+
+  /** Ends the run after the present event, or at once outside of one. */
+  public void fail(Violation violation) {
+    found = found == null ? violation : found;
+    if (!isRunning()) {
+      throwFound();
+    }
+  }
+
+  private void throwFound() {
+    Violation violation = found;
+    found = null;
+    if (violation != null) {
+      throw violation;
+    }
+  }
+
+  private boolean step(long until) {
     if (queue.nextTime() > until) {
       return false;
     }
@@ -91,11 +141,6 @@ public final class World {
     happened++;
     queue.poll().happen();
     return true;
-  }
-
-  /** Time passes without an event. */
-  public void sleepUntil(long time) {
-    now = Math.max(now, time);
   }
 
   // ---- what is given
@@ -119,6 +164,12 @@ public final class World {
   /** Randomness of processors: how long execution and cryptography take. */
   SplittableRandom hardware() {
     return hardware;
+  }
+
+  /** A time around the mean, with a tail. */
+  static long around(SplittableRandom random, int mean) {
+    long time = mean / 2 + random.nextInt(mean + 1);
+    return (random.nextInt() & 63) == 0 ? time * 8 : time;
   }
 
   /** Randomness of disks. */
@@ -203,8 +254,12 @@ public final class World {
 
   /** All observers see it, in their order. */
   public void saw(Sighting sighting) {
-    for (int i = 0; i < observers.size(); i++) {
-      observers.get(i).saw(now, sighting);
+    try {
+      for (int i = 0; found == null && i < observers.size(); i++) {
+        observers.get(i).saw(now, sighting);
+      }
+    } catch (Violation violation) {
+      fail(violation);
     }
   }
 

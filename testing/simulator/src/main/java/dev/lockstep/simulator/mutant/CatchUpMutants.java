@@ -201,12 +201,6 @@ final class CatchUpMutants {
                   public boolean installsInTurn() {
                     return false;
                   }
-
-                  /** A fast service has done everything before a state is there. */
-                  @Override
-                  public int executes(int micros) {
-                    return 2_000;
-                  }
                 })
             .huntedIn(FULL.withFault("transfer-crash")),
         breaks(

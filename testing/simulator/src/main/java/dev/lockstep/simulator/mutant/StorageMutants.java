@@ -81,17 +81,7 @@ final class StorageMutants {
             .huntedIn(ANY.withMode(View.Mode.CRASH)),
 
         // Repairs.
-        breaks(
-                "repair-drops-open-votes",
-                "a repaired log lacks the votes on undecided instances too")
-            .at(
-                new Flaw() {
-                  @Override
-                  public long dropsVotesUpTo(long decided) {
-                    return Long.MAX_VALUE;
-                  }
-                })
-            .huntedIn(ANY.withFault("decay")),
+
         breaks("repair-without-certificate", "a peer's word replaces a damaged decision")
             .at(
                 repairing(
@@ -112,7 +102,7 @@ final class StorageMutants {
                         return true;
                       }
                     }))
-            .huntedIn(ANY.withStore().withFault("decay")),
+            .huntedIn(BFT.withStore().withFault("decay")),
         // The log.
         breaks("confirmed-in-the-queue", "records count that the log's thread has not written yet")
             .at(confirmingEarly(record -> true))

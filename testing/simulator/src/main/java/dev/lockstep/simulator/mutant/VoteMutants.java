@@ -106,8 +106,8 @@ final class VoteMutants {
             .at(
                 new Flaw() {
                   @Override
-                  public boolean isGenuine(boolean really) {
-                    return true;
+                  public boolean checksAccepts() {
+                    return false;
                   }
                 })
             .huntedIn(BFT.withAdversary("bad-signature")));

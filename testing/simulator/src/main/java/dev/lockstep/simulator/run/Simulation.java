@@ -171,15 +171,15 @@ public final class Simulation {
   public RunResult run() {
     try {
       prepare();
-      while (aftermath == null || !aftermath.isFinished()) {
-        if (!world.step(Long.MAX_VALUE)) {
-          throw new Violation(
-              "STALL", "nothing will ever happen any more\n" + Aftermath.describe(cluster));
-        }
-        if (world.happened() > EVENTS_MAX) {
-          throw new Violation(
-              "STALL", "too many events without an end\n" + Aftermath.describe(cluster));
-        }
+      if (!world.runUntil(
+          () -> (aftermath != null && aftermath.isFinished()) || world.happened() > EVENTS_MAX,
+          Long.MAX_VALUE)) {
+        throw new Violation(
+            "STALL", "nothing will ever happen any more\n" + Aftermath.describe(cluster));
+      }
+      if (world.happened() > EVENTS_MAX) {
+        throw new Violation(
+            "STALL", "too many events without an end\n" + Aftermath.describe(cluster));
       }
       world.saw(new Sighting.Ended());
     } catch (Violation found) {
@@ -191,6 +191,7 @@ public final class Simulation {
       broken.printStackTrace(new PrintWriter(stack));
       violation = new Violation("EXCEPTION", stack.toString());
     }
+    cluster.close();
     int completed = 0;
     int unknown = 0;
     for (ClientNode client : clients) {

@@ -5,6 +5,7 @@ import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.simulator.machine.Cluster;
 import dev.lockstep.simulator.machine.ReplicaNode;
+import dev.lockstep.simulator.machine.World;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -35,6 +36,10 @@ public final class ScriptedReplica {
   /** Starts the process again with what its disk holds. */
   public void restart() {
     node.start();
+    World world = cluster.world();
+    if (!world.isRunning()) {
+      world.runUntil(node::isRunning, world.now());
+    }
   }
 
   /** Cuts the power: the process dies, and what is not synced may be gone. */
@@ -44,9 +49,7 @@ public final class ScriptedReplica {
 
   /** As {@link #cutPower}, and nothing that is not synced is there afterwards. */
   public void cutPowerLosingUnsynced() {
-    node.kill(0);
-    node.machine().disk().dropUnsynced();
-    node.powerCycle(0);
+    node.powerCycleLosingUnsynced(0);
   }
 
   /** Kills the process and empties the disk. */
@@ -59,8 +62,7 @@ public final class ScriptedReplica {
    * administrator could.
    */
   public void crashAndKeep(Predicate<Record> kept) {
-    node.kill(0);
-    node.machine().disk().keep(kept);
+    node.keepRecords(kept);
   }
 
   /** Its disk takes nothing for so long. */

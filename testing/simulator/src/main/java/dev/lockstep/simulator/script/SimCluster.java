@@ -180,11 +180,7 @@ public final class SimCluster {
 
   /** Lets time pass. */
   public void runFor(long micros) {
-    long until = world.now() + micros;
-    while (world.step(until)) {
-      // Each step is one event.
-    }
-    world.sleepUntil(until);
+    world.runTo(world.now() + micros);
   }
 
   /** Lets time pass until it holds; fails after a virtual minute. */
@@ -194,12 +190,9 @@ public final class SimCluster {
 
   /** Lets time pass until it holds; fails after so many microseconds. */
   public void runUntil(BooleanSupplier condition, long within) {
-    long until = world.now() + within;
-    while (!condition.getAsBoolean()) {
-      if (!world.step(until)) {
-        throw new AssertionError(
-            "it did not come about within " + within / 1e6 + " s:\n" + describe());
-      }
+    if (!world.runUntil(condition, world.now() + within)) {
+      throw new AssertionError(
+          "it did not come about within " + within / 1e6 + " s:\n" + describe());
     }
   }
 
@@ -210,7 +203,10 @@ public final class SimCluster {
             group.correctNodes().stream()
                 .filter(ReplicaNode::isUp)
                 .allMatch(
-                    node -> node.regency() >= regency && node.replicaOrNull().status().isSynced()));
+                    node ->
+                        node.replicaOrNull() != null
+                            && node.regency() >= regency
+                            && node.replicaOrNull().status().isSynced()));
   }
 
   /** Until every correct replica that is up has delivered the instance. */

@@ -21,7 +21,7 @@ class RestartCheckerTest {
 
   @Test
   void acceptsWhatAStartCanGoOnFrom() {
-    checker.saw(1, new Truncated(1, 5, 10, 11));
+    checker.saw(1, new Truncated(1, 10, 11));
     start(StartState.Kind.INTACT, new Checkpoint(10, Bytes.EMPTY, 0, List.of()));
     start(StartState.Kind.LOST, null);
     start(StartState.Kind.INTACT, null);
@@ -29,13 +29,13 @@ class RestartCheckerTest {
 
   @Test
   void findsAStartWithoutACheckpoint() {
-    checker.saw(1, new Truncated(1, 5, 10, 11));
+    checker.saw(1, new Truncated(1, 10, 11));
     assertViolation("D1", () -> start(StartState.Kind.INTACT, null));
   }
 
   @Test
   void findsALogThatWasCutTooFar() {
-    assertViolation("D1", () -> checker.saw(1, new Truncated(1, 5, 10, 12)));
-    assertViolation("D1", () -> checker.saw(1, new Truncated(1, 5, 0, 2)));
+    assertViolation("D1", () -> checker.saw(1, new Truncated(1, 10, 12)));
+    assertViolation("D1", () -> checker.saw(1, new Truncated(1, 0, 2)));
   }
 }

@@ -35,8 +35,8 @@ class DivergedReplicaTest {
     Flaw wrong =
         new Flaw() {
           @Override
-          public long effects(int replica, long instance, long checksum) {
-            return replica == 1 && instance >= 3 ? checksum + 1 : checksum;
+          public boolean diverges(int replica, long instance) {
+            return replica == 1 && instance >= 3;
           }
         };
     SimCluster cluster =

@@ -1,0 +1,138 @@
+package dev.lockstep.simulator.machine;
+
+import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.record.Record;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.replica.Links;
+import dev.lockstep.simulator.Sighting;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The links of a process, on the simulated network. Messages leave before their turn ends. */
+@NullMarked
+final class SimLinks implements Links {
+  private final World world;
+  private final SimNetwork network;
+  private final Machine machine;
+  private final ReplicaProcess process;
+  private final SimEnvironment environment;
+  private final int id;
+
+  /** Null when the replica is correct. */
+  private final @Nullable CoreOutput output;
+
+  SimLinks(
+      World world,
+      SimNetwork network,
+      Machine machine,
+      ReplicaProcess process,
+      SimEnvironment environment,
+      @Nullable CoreOutput output) {
+    this.world = world;
+    this.network = network;
+    this.machine = machine;
+    this.process = process;
+    this.environment = environment;
+    this.output = output;
+    id = machine.id();
+  }
+
+  @Override
+  public void send(int peer, Message.ReplicaMessage message) {
+    if (!environment.isAlive()) {
+      return;
+    }
+    process.beforeAction();
+    Message.ReplicaMessage leaves = world.flaw().sends(process.replica(), peer, message);
+    if (leaves != null && output != null) {
+      output.coreSends(machine.twin(), peer, leaves);
+    } else if (leaves != null) {
+      world.saw(new Sighting.Sent(id, peer, leaves));
+      environment.spend(Costs.sent(Costs.bytes(leaves)));
+      network.send(id, peer, leaves, environment.reached());
+    }
+  }
+
+  @Override
+  public void broadcast(Iterable<Integer> peers, Message.ReplicaMessage message) {
+    for (int peer : peers) {
+      send(peer, message);
+    }
+  }
+
+  @Override
+  public void reply(ClientId client, Message.ToClient message, byte @Nullable [] notice) {
+    if (!environment.isAlive()) {
+      return;
+    } else if (output != null) {
+      output.coreReplies(client, message);
+      return;
+    }
+    process.beforeAction();
+    Message.ToClient leaves = world.flaw().replies(id, message);
+    if (leaves != null) {
+      environment.spend(Costs.sent(Costs.bytes(leaves)));
+      world.saw(new Sighting.Replied(id, client, leaves));
+      network.send(id, world.endpoint(client), leaves, environment.reached());
+    }
+  }
+
+  @Override
+  public void replyToAll(Message.ToClient message) {
+    for (int place = 0; place < world.clientPlaces(); place++) {
+      reply(World.clientId(place), message, null);
+    }
+  }
+
+  @Override
+  public void flush() {
+    process.onTurnEnded();
+  }
+
+  @Override
+  public boolean sendFrame(int peer, byte[] frame) {
+    if (environment.isAlive()) {
+      network.sendFrame(
+          id, peer, output == null ? frame : output.coreAnswers(frame), environment.reached());
+    }
+    return true;
+  }
+
+  @Override
+  public void openForRepairs(View view) {
+    process.listenForFrames(view.everybody().map(View.Member::replica).toList());
+  }
+
+  @Override
+  public void follow(View view, List<Integer> peers) {
+    process.saw(new Sighting.ViewKnown(id, view));
+  }
+
+  @Override
+  public void keep(List<Record> records) {
+    // A run hands its views to joiners itself.
+  }
+
+  @Override
+  public void retired() {
+    // It goes on all the same, for clients that ask where to.
+    machine.trace("retires");
+  }
+
+  @Override
+  public void onRefused(int peer) {
+    // The loop serves the channels in turn, and reads none of them more slowly.
+  }
+
+  @Override
+  public boolean isPoor(int peer) {
+    return false;
+  }
+
+  @Override
+  public int clients() {
+    return world.clientPlaces();
+  }
+}
