@@ -21,6 +21,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
@@ -70,6 +71,7 @@ final class Dialer {
   private final Supplier<WireVersions> spoken;
   private long delayMicros;
   private BooleanSupplier isQuiet = () -> false;
+  private Consumer<Greeting> witness = answer -> {};
   private int failures;
   private int attempts;
   private long beganAt;
@@ -105,12 +107,21 @@ final class Dialer {
     return this;
   }
 
+  /** Shows it each answer that came with the replica's own TLS key. Before {@link #start}. */
+  Dialer witnessedBy(Consumer<Greeting> each) {
+    witness = each;
+    return this;
+  }
+
   /** Why the replica refused the last attempt that has ended, if it did. Any thread. */
   Optional<Greeting.Reason> refusal() {
     return Optional.ofNullable(refusalOrNull);
   }
 
   private void complain(Event event, String what) {
+    if (closed || setup.loop.isShuttingDown()) {
+      return; // this end has hung up
+    }
     if (event != Event.REFUSED_BY_OTHER) {
       refusalOrNull = null;
     }
@@ -307,6 +318,9 @@ final class Dialer {
       } catch (DecodeException | SSLException e) {
         end(Event.BAD_GREETING, "sent an invalid greeting: " + e.getMessage());
         return;
+      }
+      if (ssl != null && certified == endpoint.replica()) {
+        witness.accept(answer);
       }
       int answered = Greeting.version(payload);
       if (answer.equals(new Greeting.Refusal(Greeting.Reason.VERSION)) && answered < version) {

@@ -5,6 +5,7 @@ import dev.lockstep.network.wire.Greeting;
 import dev.lockstep.network.wire.GroupId;
 import dev.lockstep.network.wire.WireVersions;
 import dev.lockstep.protocol.bytes.DecodeException;
+import dev.lockstep.protocol.bytes.Digest;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -47,6 +48,11 @@ final class Doorman {
 
     /** Who is let in at all. */
     GroupId group();
+
+    /** Our generation, for those who are refused for their configuration. */
+    default Digest generation() {
+      return Digest.ZERO;
+    }
 
     /** Our own hello. */
     Greeting hello();
@@ -290,7 +296,7 @@ final class Doorman {
         // we closed at once, what it has sent meanwhile could make TCP throw the refusal away.
         connection.greet(
             reason == Greeting.Reason.CONFIGURATION
-                ? new Greeting.Refusal(reason, judge.group().configuration())
+                ? new Greeting.Refusal(reason, judge.group().configuration(), judge.generation())
                 : new Greeting.Refusal(reason),
             version);
         return;

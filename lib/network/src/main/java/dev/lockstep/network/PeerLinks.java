@@ -3,12 +3,14 @@ package dev.lockstep.network;
 import dev.lockstep.network.wire.Greeting;
 import dev.lockstep.network.wire.GroupId;
 import dev.lockstep.network.wire.WireVersions;
+import dev.lockstep.protocol.bytes.Digest;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslProvider;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,6 +44,7 @@ public final class PeerLinks implements AutoCloseable {
    * @param others where the other replicas listen; no others are let in
    * @param tls null for plaintext, where everybody is believed to be who they say they are
    * @param trust not used without TLS
+   * @param generation of the cluster, which each restore changes; zeros to state none
    */
   public record Config(
       int self,
@@ -52,9 +55,24 @@ public final class PeerLinks implements AutoCloseable {
       List<Endpoint> others,
       TlsIdentity tls,
       Trust trust,
-      NetworkLimits limits) {
+      NetworkLimits limits,
+      Digest generation) {
     public Config {
       others = List.copyOf(others);
+    }
+
+    /** States no generation. */
+    public Config(
+        int self,
+        GroupId group,
+        IntSupplier view,
+        String host,
+        int port,
+        List<Endpoint> others,
+        TlsIdentity tls,
+        Trust trust,
+        NetworkLimits limits) {
+      this(self, group, view, host, port, others, tls, trust, limits, Digest.ZERO);
     }
   }
 
@@ -67,6 +85,8 @@ public final class PeerLinks implements AutoCloseable {
   private final Dialer.Setup setup;
   private final Links links;
   private final IntToLongFunction delays;
+  private final long process = new SecureRandom().nextLong() | 1;
+  private final PeerOrigins origins;
 
   /** Of those who dial, how often they may. */
   private final Map<Integer, ReconnectRate> rates = new ConcurrentHashMap<>();
@@ -99,6 +119,7 @@ public final class PeerLinks implements AutoCloseable {
     this.loop = loop;
     this.config = config;
     owner = "replica " + config.self;
+    origins = new PeerOrigins(config.group.cluster(), config.generation, System::nanoTime);
     delays = EmulatedWan.delaysOfReplica(config.self);
     Complaints complaints = new Complaints(LOG, owner, counters);
     AtomicLong held = new AtomicLong(); // of few connections, each with a budget
@@ -152,6 +173,7 @@ public final class PeerLinks implements AutoCloseable {
     return config.self > id
         ? new Dialer(setup, other, connection -> adopt(connection, id), () -> versions)
             .delayedBy(delays.applyAsLong(id))
+            .witnessedBy(answer -> origins.onGreeting(id, answer))
             .quietWhile(() -> removed.contains(id))
         : null;
   }
@@ -212,6 +234,23 @@ public final class PeerLinks implements AutoCloseable {
     return links.isPoor(replica);
   }
 
+  /**
+   * Whether a process with this peer's key has lately said that it belongs to another generation of
+   * this cluster. Never without TLS, nor of a release before wire version 9. Any thread.
+   */
+  public boolean isOfAnotherGeneration(int replica) {
+    return origins.isOfAnotherGeneration(replica);
+  }
+
+  /**
+   * Whether two processes with this peer's key have lately connected in turns. Usually only
+   * replicas with a lower number notice, because a clone dials them, and nobody dials the clone.
+   * Never without TLS, nor of a release before wire version 9. Any thread.
+   */
+  public boolean isCloned(int replica) {
+    return origins.isCloned(replica);
+  }
+
   /** Whether the replica is connected in one of these versions. */
   public boolean speaks(int replica, WireVersions wanted) {
     return links.speaks(replica, wanted);
@@ -270,7 +309,8 @@ public final class PeerLinks implements AutoCloseable {
   }
 
   private Greeting hello() {
-    return new Greeting.ReplicaHello(config.group, config.view.getAsInt(), config.self);
+    return new Greeting.ReplicaHello(
+        config.group, config.view.getAsInt(), config.self, config.generation, process);
   }
 
   /** Moves a connection that is known to be a replica's to the protocol's loop. */
@@ -292,6 +332,9 @@ public final class PeerLinks implements AutoCloseable {
       if (!(greeting instanceof Greeting.ReplicaHello hello)) {
         return Greeting.Reason.ROLE;
       }
+      if (key != null && config.trust.replicaOf(key) == hello.replica()) {
+        origins.onGreeting(hello.replica(), hello);
+      }
       Greeting.Reason stranger = config.group.refuse(hello.group());
       if (stranger != null) {
         return stranger;
@@ -312,6 +355,11 @@ public final class PeerLinks implements AutoCloseable {
     @Override
     public GroupId group() {
       return config.group;
+    }
+
+    @Override
+    public Digest generation() {
+      return config.generation;
     }
 
     @Override

@@ -4,8 +4,12 @@ import static dev.lockstep.network.PeerCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.network.NetworkCounters.Event;
+import dev.lockstep.network.wire.Greeting;
 import io.netty.channel.EventLoopGroup;
 import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -48,5 +52,38 @@ class DialerTest {
     assertThat(asked.get()).isGreaterThanOrEqualTo(4);
     dialer.close();
     loops.shutdownGracefully();
+  }
+
+  @Test
+  void closingDuringTheGreetingBlamesNobody() throws Exception {
+    NetworkCounters counters = new NetworkCounters();
+    EventLoopGroup loops = Transports.loops(1, "dialer-test");
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Dialer dialer =
+          new Dialer(
+              new Dialer.Setup(
+                  loops.next(),
+                  new Resolver("test", InetAddress::getAllByName),
+                  null,
+                  null,
+                  PeerCluster.CLUSTER,
+                  () -> new Greeting.ReplicaHello(PeerCluster.CLUSTER, 0, 1),
+                  NetworkLimits.forClients(),
+                  counters,
+                  new Complaints(LoggerFactory.getLogger(DialerTest.class), "test", counters),
+                  new AtomicLong(),
+                  "test"),
+              new Endpoint(0, "127.0.0.1", server.getLocalPort()),
+              connection -> {});
+      dialer.start();
+      try (Socket socket = server.accept()) {
+        assertThat(socket.getInputStream().read()).isNotNegative();
+        dialer.close();
+        socket.getInputStream().readAllBytes();
+      }
+    } finally {
+      loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
+    }
+    assertThat(counters.total(Event.HANDSHAKE_FAILED)).isZero();
   }
 }

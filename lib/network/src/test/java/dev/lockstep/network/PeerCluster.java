@@ -101,6 +101,9 @@ final class PeerCluster implements AutoCloseable {
     }
   }
 
+  /** Of the replicas that are started from now on. */
+  Digest generation = new Digest(1, 1, 1, 1);
+
   final Identities identities;
   final List<Node> nodes = new ArrayList<>();
   private final EventLoopGroup loops;
@@ -131,7 +134,16 @@ final class PeerCluster implements AutoCloseable {
 
   private PeerLinks.Config config(int id, int port, TlsIdentity identity, GroupId genesis) {
     return new PeerLinks.Config(
-        id, genesis, () -> 0, "127.0.0.1", port, List.of(), identity, identities, limits);
+        id,
+        genesis,
+        () -> 0,
+        "127.0.0.1",
+        port,
+        List.of(),
+        identity,
+        identities,
+        limits,
+        generation);
   }
 
   void start(int id) {
@@ -152,6 +164,23 @@ final class PeerCluster implements AutoCloseable {
             node.counters,
             provider);
     node.address = node.links.start().join();
+  }
+
+  /** A second process with a replica's key, at another port. */
+  Node startClone(int id) {
+    Node clone = new Node(id, loops.next());
+    clone.links =
+        new PeerLinks(
+            clone.loop,
+            strangers,
+            config(id, 0, identities.replica(id), CLUSTER),
+            clone,
+            clone.counters,
+            provider);
+    clone.links.start().join();
+    clone.onLoop(() -> clone.links.setEndpoints(othersOf(id)));
+    nodes.add(clone);
+    return clone;
   }
 
   void introduce(int id) {

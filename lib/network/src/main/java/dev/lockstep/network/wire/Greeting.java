@@ -25,13 +25,24 @@ public sealed interface Greeting {
   /** Most bytes of a greeting, in any version. */
   int MOST_BYTES = 128;
 
+  /** The first version in which replicas state their generation and their process. */
+  int ORIGIN_VERSION = 9;
+
   /**
    * A replica says who it is.
    *
    * @param group connections do not cross groups, nor configurations of one
    * @param view number of the newest view that the sender knows
+   * @param generation of the cluster, which each restore changes; zeros if it is not stated
+   * @param process drawn at each start of the sender; 0 if it is not stated
    */
-  record ReplicaHello(GroupId group, int view, int replica) implements Greeting {}
+  record ReplicaHello(GroupId group, int view, int replica, Digest generation, long process)
+      implements Greeting {
+    /** States neither a generation nor a process. */
+    public ReplicaHello(GroupId group, int view, int replica) {
+      this(group, view, replica, Digest.ZERO, 0);
+    }
+  }
 
   /** A client says who it is; the fields as in {@link ReplicaHello}. */
   record ClientHello(GroupId group, int view, ClientId client) implements Greeting {}
@@ -40,13 +51,19 @@ public sealed interface Greeting {
    * The answer to a hello that is not accepted; the connection ends with it.
    *
    * @param configurationOrNull with {@link Reason#CONFIGURATION}, and only then, that of the sender
+   * @param generation sent with the configuration, as in {@link ReplicaHello}
    */
-  record Refusal(Reason reason, Digest configurationOrNull) implements Greeting {
+  record Refusal(Reason reason, Digest configurationOrNull, Digest generation) implements Greeting {
     /** Refuses a value that has no bytes. */
     public Refusal {
       if ((reason == Reason.CONFIGURATION) != (configurationOrNull != null)) {
         throw new IllegalArgumentException("a refusal for " + reason);
       }
+    }
+
+    /** States no generation. */
+    public Refusal(Reason reason, Digest configurationOrNull) {
+      this(reason, configurationOrNull, Digest.ZERO);
     }
 
     /** For every other reason. */
@@ -100,6 +117,9 @@ public sealed interface Greeting {
     if (this instanceof ReplicaHello hello) {
       out.u8(version).u8(Kind.REPLICA.ordinal()).digest(hello.group.cluster());
       out.digest(hello.group.configuration()).i32(hello.view).i32(hello.replica);
+      if (version >= ORIGIN_VERSION) {
+        out.digest(hello.generation).i64(hello.process);
+      }
     } else if (this instanceof ClientHello hello) {
       out.u8(version).u8(Kind.CLIENT.ordinal()).digest(hello.group.cluster());
       out.digest(hello.group.configuration()).i32(hello.view);
@@ -108,6 +128,9 @@ public sealed interface Greeting {
       out.u8(version).u8(Kind.REFUSAL.ordinal()).u8(refusal.reason.ordinal());
       if (refusal.configurationOrNull != null) {
         out.digest(refusal.configurationOrNull);
+        if (version >= ORIGIN_VERSION) {
+          out.digest(refusal.generation);
+        }
       }
     } else {
       throw new IllegalStateException("a greeting of another version is only ever read");
@@ -152,7 +175,9 @@ public sealed interface Greeting {
             if (replica < 0) {
               throw in.refuse("replica " + replica);
             }
-            yield new ReplicaHello(group, view, replica);
+            yield version >= ORIGIN_VERSION
+                ? new ReplicaHello(group, view, replica, in.digest(), in.i64())
+                : new ReplicaHello(group, view, replica);
           }
           case CLIENT -> {
             GroupId group = group(in);
@@ -161,7 +186,10 @@ public sealed interface Greeting {
           }
           case REFUSAL -> {
             Reason reason = in.oneOf(Reason.values(), "reason");
-            yield new Refusal(reason, reason == Reason.CONFIGURATION ? in.digest() : null);
+            yield reason == Reason.CONFIGURATION
+                ? new Refusal(
+                    reason, in.digest(), version >= ORIGIN_VERSION ? in.digest() : Digest.ZERO)
+                : new Refusal(reason);
           }
         };
     in.end();

@@ -14,7 +14,7 @@ public record WireVersions(int oldest, int newest) {
   /**
    * Between replicas. Version 7 has the bytes of version 6, and says that its speaker knows rules
    * version 2. Version 8 says the same of rules version 3, and adds the comparison of effects.
-   * Version 9 says it of rules version 4.
+   * Version 9 says it of rules version 4, and its greetings name the generation and the process.
    */
   public static final WireVersions PEERS = new WireVersions(SUPPORTED.oldest, 9);
 
