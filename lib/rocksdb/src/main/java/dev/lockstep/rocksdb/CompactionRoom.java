@@ -38,11 +38,24 @@ final class CompactionRoom {
     boolean fits = freeBytes.getAsLong() - RESERVE_BYTES > Math.min(COMPACTION_BYTES, tables);
     if (fits != database.equals(compacting)) {
       for (ColumnFamilyHandle family : families) {
-        database.setOptions(
-            family, MutableColumnFamilyOptions.builder().setDisableAutoCompactions(!fits).build());
+        allow(database, family, fits);
       }
       compacting = fits ? database : null;
     }
     return fits;
+  }
+
+  private static void allow(RocksDB database, ColumnFamilyHandle family, boolean compactions)
+      throws RocksDBException {
+    try {
+      database.setOptions(
+          family,
+          MutableColumnFamilyOptions.builder().setDisableAutoCompactions(!compactions).build());
+    } catch (RocksDBException e) {
+      // On a full disk the option is in force all the same, and its file is never read.
+      if (!String.valueOf(e.getMessage()).contains("Unable to persist options")) {
+        throw e;
+      }
+    }
   }
 }

@@ -23,6 +23,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
@@ -56,6 +57,10 @@ final class RocksIndex implements Index {
 
   /** Reading an entry takes about as long as reading this many more bytes. */
   private static final int ENTRY_BYTES = 256;
+
+  /** RocksDB has no code for a file that the device cannot read, only these words. */
+  private static final Pattern FAILED_READ =
+      Pattern.compile("While pread|While reading file|for random read.*Input/output error");
 
   private interface Use<T extends @Nullable Object> {
     T on(RocksDB database) throws RocksDBException, IOException;
@@ -108,13 +113,15 @@ final class RocksIndex implements Index {
     return new DamagedIndexException("the index is damaged: " + what, cause);
   }
 
+  /** A lack of space or of file descriptors is no damage, and a rebuild would need more of both. */
   private IOException failure(RocksDBException e) throws IOException {
     Status status = e.getStatus();
-    if (status != null
-        && (status.getCode() == Status.Code.Corruption
-            || (status.getCode() == Status.Code.IOError
-                && status.getSubCode() != Status.SubCode.NoSpace))) {
-      return damaged(String.valueOf(e.getMessage()), e);
+    Status.Code code = status == null ? null : status.getCode();
+    String message = String.valueOf(e.getMessage());
+    if (code == Status.Code.Corruption
+        || (code == Status.Code.IOError
+            && (FAILED_READ.matcher(message).find() || missingTable().isPresent()))) {
+      return damaged(message, e);
     }
     return new IOException("the index cannot be used: " + e.getMessage(), e);
   }
@@ -249,11 +256,9 @@ final class RocksIndex implements Index {
   }
 
   private synchronized void checkFiles(Scrub scrub) throws IOException {
-    for (Path table : tables()) {
-      // A compaction may have dropped it meanwhile.
-      if (!Files.isRegularFile(table) && tables().contains(table)) {
-        throw damaged(table + " is missing", null);
-      }
+    Optional<Path> missing = missingTable();
+    if (missing.isPresent()) {
+      throw damaged(missing.get() + " is missing", null);
     }
     for (long instance : folder.labels().keySet()) {
       if (!folder.isIntact(instance)) {
@@ -261,6 +266,16 @@ final class RocksIndex implements Index {
         scrub.onDamage(folder.image(instance), () -> false);
       }
     }
+  }
+
+  private Optional<Path> missingTable() throws IOException {
+    for (Path table : tables()) {
+      // A compaction may have dropped it meanwhile.
+      if (!Files.isRegularFile(table) && tables().contains(table)) {
+        return Optional.of(table);
+      }
+    }
+    return Optional.empty();
   }
 
   private List<Path> tables() throws IOException {

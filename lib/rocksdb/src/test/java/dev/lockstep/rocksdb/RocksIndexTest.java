@@ -313,4 +313,43 @@ class RocksIndexTest {
     store.clear();
     keys.forEach(key -> assertThat(store.get(key)).isNull());
   }
+
+  /** Makes it impossible for RocksDB to create its next files of one kind. */
+  private void block(String pattern) throws IOException {
+    for (int number = 0; number < 100; number++) {
+      Path file = folder.resolve("live").resolve(pattern.formatted(number));
+      if (!Files.exists(file)) {
+        Files.createDirectory(file);
+      }
+    }
+  }
+
+  @Test
+  void optionsThatCannotBeSavedDoNoHarm() throws IOException {
+    block("OPTIONS-%06d.dbtmp");
+    index.write(List.of(new Change(new byte[] {1}, new byte[] {2})));
+    assertThat(index.get(new byte[] {1})).containsExactly(2);
+    assertThat(folder.resolve("damaged")).doesNotExist();
+  }
+
+  @Test
+  void aTableThatCannotBeWrittenIsNoDamage() throws IOException {
+    index.write(List.of(new Change(new byte[] {1}, new byte[] {2})));
+    index.saveImage(1, new byte[] {1});
+    index.write(List.of(new Change(new byte[] {3}, new byte[] {4})));
+    block("%06d.sst");
+    assertThatThrownBy(() -> index.saveImage(2, new byte[] {2}))
+        .hasMessageContaining("cannot be used");
+    assertThat(index.images()).containsOnlyKeys(1L);
+  }
+
+  @Test
+  void aTableThatIsGoneIsDamage() throws IOException {
+    index.write(List.of(new Change(new byte[] {1}, new byte[] {2})));
+    index.saveImage(1, new byte[] {1});
+    try (Stream<Path> files = Files.list(folder.resolve("live"))) {
+      Files.delete(files.filter(each -> each.toString().endsWith(".sst")).findAny().orElseThrow());
+    }
+    assertThatThrownBy(() -> index.saveImage(2, new byte[] {2})).hasMessageContaining("is damaged");
+  }
 }
