@@ -96,6 +96,11 @@ final class KvRecords implements RecordType<KvRecords.Pair> {
                     "the value", value, KeyValueService.VALUE_BYTES_MAX, "the store"));
   }
 
+  @Override
+  public Optional<byte[]> key(Pair pair) {
+    return Optional.of(pair.key());
+  }
+
   /** Writes all entries in the order of their keys. */
   static void export(KeyValueStore store, ExportFile out) throws IOException {
     out.expect(store.count(Optional.empty(), Optional.empty()));

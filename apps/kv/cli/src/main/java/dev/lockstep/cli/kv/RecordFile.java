@@ -92,14 +92,14 @@ final class RecordFile implements AutoCloseable {
    * Finds the way in which the whole file is well-formed.
    *
    * @throws IOException if there is none, or it is ambiguous
-   * @throws CommandFailure if a record is too large for the group
+   * @throws CommandFailure if a record is too large for the group, or lacks its key
    */
   <T> Checked<T> check(RecordFormat format, RecordType<T> type, int maxCommandBytes)
       throws IOException, InterruptedException {
     List<Fit<T>> fits = new ArrayList<>();
     BadRecordException furthest = null;
     for (RecordReader<T> reader : options.readers(format, type, start())) {
-      Counter<T> counter = new Counter<>(type, maxCommandBytes);
+      Counter<T> counter = new Counter<>(type, maxCommandBytes, format == RecordFormat.JSONL);
       try (InputText text = open()) {
         fits.add(new Fit<>(reader, reader.read(text, counter), counter));
       } catch (BadRecordException e) {
@@ -111,11 +111,12 @@ final class RecordFile implements AutoCloseable {
     }
     List<Fit<T>> withRecords = fits.stream().filter(fit -> fit.counter().records > 0).toList();
     Fit<T> found = withRecords.size() > 1 ? preferComma(withRecords) : fits.get(0);
-    if (found.counter().firstTooLarge != null) {
+    if (found.counter().firstRefusal != null) {
       throw new CommandFailure(
-          name + ", " + found.counter().firstTooLarge + ". Nothing was written.");
+          name + ", " + found.counter().firstRefusal + ". Nothing was written.");
     }
     assumptions.addAll(found.remarks());
+    found.counter().repeats.remark().ifPresent(assumptions::add);
     return new Checked<>(found.reader(), found.counter().records, List.copyOf(assumptions));
   }
 
@@ -178,10 +179,13 @@ final class RecordFile implements AutoCloseable {
   private static final class Counter<T> implements RecordType.Sink<T> {
     private final RecordType<T> type;
     private final int maxCommandBytes;
+    private final boolean takesEmptyKey;
+    private final RepeatedKeys repeats = new RepeatedKeys();
     private long records;
-    private @Nullable String firstTooLarge;
+    private @Nullable String firstRefusal;
 
-    Counter(RecordType<T> type, int maxCommandBytes) {
+    Counter(RecordType<T> type, int maxCommandBytes, boolean takesEmptyKey) {
+      this.takesEmptyKey = takesEmptyKey;
       this.type = type;
       this.maxCommandBytes = maxCommandBytes;
     }
@@ -189,9 +193,15 @@ final class RecordFile implements AutoCloseable {
     @Override
     public boolean accept(long line, T record) {
       records++;
-      if (firstTooLarge == null) {
-        firstTooLarge =
+      Optional<byte[]> key = type.key(record);
+      key.ifPresent(bytes -> repeats.add(line, bytes));
+      if (firstRefusal == null) {
+        firstRefusal =
             type.tooLarge(record, maxCommandBytes)
+                .or(
+                    () ->
+                        key.filter(bytes -> bytes.length == 0 && !takesEmptyKey)
+                            .map(empty -> "the key is empty (if that is meant, use JSON Lines)"))
                 .map(reason -> "line " + line + ": " + reason)
                 .orElse(null);
       }

@@ -29,6 +29,11 @@ interface RecordType<T> {
   /** Why the group would refuse this record for its size, if it would. */
   Optional<String> tooLarge(T record, int maxCommandBytes);
 
+  /** The key under which the record replaces an earlier one, if records do that. */
+  default Optional<byte[]> key(T record) {
+    return Optional.empty();
+  }
+
   /** Receives the records of a file in order. */
   @FunctionalInterface
   interface Sink<T> {

@@ -174,4 +174,27 @@ class RecordFileTest {
     assertThat(map("f.jsonl", json("{'table':'a','entries':['x',2]}{'table':'b','entry':''}")))
         .containsExactly("a=[x, 2]", "b=[]");
   }
+
+  @Test
+  void anEmptyKeyIsRefusedUnlessJsonSpellsItOut() throws Exception {
+    assertThatThrownBy(() -> kv("f.csv", "a,1\n,2\n"))
+        .hasMessageContaining("line 2: the key is empty");
+    assertThatThrownBy(() -> kv("f.txt", "a\t1\n\t2\n"))
+        .hasMessageContaining("line 2: the key is empty");
+    assertThat(kv("f.jsonl", json("{'key':'','value':'1'}"))).containsExactly("=1");
+  }
+
+  @Test
+  void repeatedKeysAreReported() throws Exception {
+    StringBuilder rows = new StringBuilder();
+    for (int i = 0; i < 3_000; i++) {
+      rows.append(i % 2_998).append(",x\n");
+    }
+    Path file = Files.writeString(folder.resolve("f.csv"), rows);
+    try (RecordFile input = new RecordFile(file, new LoadOptions())) {
+      assertThat(input.check(RecordFormat.CSV, new KvRecords(), 100_000).remarks())
+          .containsExactly(
+              "2 records repeat an earlier key, first in line 2999; the last value of a key counts.");
+    }
+  }
 }
