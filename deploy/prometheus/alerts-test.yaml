@@ -31,6 +31,81 @@ tests:
           - exp_labels: {job: lockstep, severity: critical}
             exp_annotations:
               summary: "More replicas of lockstep are down than it tolerates."
+  - name: LockstepTargetsGone
+    interval: 1m
+    input_series:
+      - {series: 'up{job="lockstep", instance="a"}', values: 1 1 stale}
+      - {series: 'up{job="lockstep-other", instance="a"}', values: 1 1 stale}
+      - {series: 'up{job="lockstep-other", instance="b"}', values: 1x20}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: LockstepTargetsGone
+        exp_alerts:
+          - exp_labels: {job: lockstep, severity: critical}
+            exp_annotations:
+              summary: "Prometheus finds no replica of lockstep."
+  - name: LockstepTargetsGone with the only group
+    interval: 1m
+    input_series:
+      - {series: 'up{job="lockstep", instance="a"}', values: 1 1 stale}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: LockstepTargetsGone
+        exp_alerts:
+          - exp_labels: {job: lockstep, severity: critical}
+            exp_annotations:
+              summary: "Prometheus finds no replica of lockstep."
+  - name: LockstepTargetsGone without any history
+    interval: 1m
+    input_series:
+      - {series: 'up{job="node", instance="a"}', values: 1x20}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: LockstepTargetsGone
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: "Prometheus finds no replica of any group."
+  - name: LockstepNoSpareMember
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_spare_members{job="lockstep", instance="a"}', values: 0x20}
+      - {series: 'lockstep_spare_members{job="lockstep-other", instance="a"}', values: 0x20}
+      - {series: 'lockstep_spare_members{job="lockstep-other", instance="b"}', values: 1x20}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: LockstepNoSpareMember
+        exp_alerts:
+          - exp_labels: {job: lockstep, severity: warning}
+            exp_annotations:
+              summary: "The group lockstep cannot spare another member."
+  - name: LockstepBackupOld
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_backup_age_seconds{job="lockstep", instance="a"}', values: 94000+60x20}
+      - {series: 'lockstep_backup_age_seconds{job="lockstep-other", instance="a"}', values: 94000+60x20}
+      - {series: 'lockstep_backup_age_seconds{job="lockstep-other", instance="b"}', values: 86000+60x20}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: LockstepBackupOld
+        exp_alerts:
+          - exp_labels: {job: lockstep, severity: warning}
+            exp_annotations:
+              summary: "The last good backup of lockstep is older than 26 hours."
+  - name: LockstepOpenFilesNearLimit
+    interval: 1m
+    input_series:
+      - {series: 'process_files_open_files{job="lockstep", instance="a"}', values: 900x20}
+      - {series: 'process_files_open_files{job="lockstep", instance="b"}', values: 700x20}
+      - {series: 'process_files_max_files{job="lockstep", instance="a"}', values: 1000x20}
+      - {series: 'process_files_max_files{job="lockstep", instance="b"}', values: 1000x20}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: LockstepOpenFilesNearLimit
+        exp_alerts:
+          - exp_labels: {job: lockstep, instance: a, severity: warning}
+            exp_annotations:
+              summary: "Replica a uses more than 80% of its file descriptors."
   - name: LockstepOrderingStalled
     interval: 1m
     input_series:

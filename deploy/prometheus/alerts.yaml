@@ -17,6 +17,39 @@ groups:
           severity: critical
         annotations:
           summary: "More replicas of {{ $labels.job }} are down than it tolerates."
+      # Targets that leave service discovery, as deleted pods do, have no "up" of 0.
+      - alert: LockstepTargetsGone
+        expr: >-
+          (count by (job) (count_over_time(up{job=~"lockstep.*"}[1d])) unless count by (job) (up{job=~"lockstep.*"}))
+          or on () absent(up{job=~"lockstep.*"})
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Prometheus finds no replica of {{ or $labels.job "any group" }}.'
+      # Remove it for a group that tolerates no fault.
+      - alert: LockstepNoSpareMember
+        expr: max by (job) (lockstep_spare_members) < 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The group {{ $labels.job }} cannot spare another member."
+      # For daily backups of any one replica. It is silent until the first backup.
+      - alert: LockstepBackupOld
+        expr: min by (job) (lockstep_backup_age_seconds) > 26 * 3600
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The last good backup of {{ $labels.job }} is older than 26 hours."
+      - alert: LockstepOpenFilesNearLimit
+        expr: process_files_open_files{job=~"lockstep.*"} / process_files_max_files > 0.8
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Replica {{ $labels.instance }} uses more than 80% of its file descriptors."
       - alert: LockstepOrderingStalled
         expr: lockstep_pending_requests > 0 and changes(lockstep_last_delivered[2m]) == 0
         for: 1m
