@@ -67,12 +67,12 @@ class OneSourceTest {
 
   @Test
   void hostsAreTakenAsPeopleWriteThem() throws IOException {
-    String hosts = "[::1], b.example.,fe80::1%eth0 ,my_host";
+    String hosts = "[2001:db8::1], b.example.,fe80::1%eth0 ,my_host";
     assertThat(Commands.run("init", group.path("g").toString(), "--host-list", hosts).err())
         .isEmpty();
     assertThat(ClusterDirectory.open(group.path("g")).group())
         .map(member -> member.host())
-        .containsExactly("::1", "b.example.", "fe80::1%eth0", "my_host");
+        .containsExactly("2001:db8::1", "b.example.", "fe80::1%eth0", "my_host");
   }
 
   @Test

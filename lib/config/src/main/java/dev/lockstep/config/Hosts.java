@@ -2,6 +2,11 @@ package dev.lockstep.config;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
@@ -20,6 +25,9 @@ public final class Hosts {
   private static final Pattern IPV6 =
       Pattern.compile("[\\p{XDigit}.]*:[\\p{XDigit}:.]+(%[\\w.-]+)?");
   private static final Pattern WITH_PORT = Pattern.compile("([^:]+|\\[.*]):\\d+");
+
+  private static final Pattern WILDCARD = Pattern.compile("0\\.0\\.0\\.0|[0:]*:0*");
+  private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[\\d.]+|[0:]*:0*1");
 
   private Hosts() {}
 
@@ -47,6 +55,29 @@ public final class Hosts {
       Rule.require(NAME.matcher(host).matches(), "'" + host + "' is not a valid host name");
     }
     return bare;
+  }
+
+  /**
+   * One sentence for each thing in a group's hosts that works, at best, only on a single machine.
+   *
+   * @param hosts one for each replica, as {@link #parse} returns them
+   */
+  public static List<String> doubts(List<String> hosts) {
+    List<String> all =
+        hosts.stream().map(host -> host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "")).toList();
+    boolean isLocal = all.stream().allMatch(LOOPBACK.asMatchPredicate());
+    List<String> doubts = new ArrayList<>();
+    for (String host : new LinkedHashSet<>(all)) {
+      int replicas = Collections.frequency(all, host);
+      if (WILDCARD.matcher(host).matches()) {
+        doubts.add(host + " is no machine's address; name the one that the others dial");
+      } else if (!isLocal && LOOPBACK.matcher(host).matches()) {
+        doubts.add("other machines cannot reach " + host + "; name the address that they dial");
+      } else if (!isLocal && replicas > 1) {
+        doubts.add(replicas + " replicas are on " + host + ", and fail together with that machine");
+      }
+    }
+    return doubts;
   }
 
   private static boolean isIpv6(String address) {

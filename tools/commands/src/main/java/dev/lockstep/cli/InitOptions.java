@@ -169,6 +169,7 @@ public final class InitOptions extends PlacementOptions {
         throw bad("replica " + member.id() + ": " + e.getMessage());
       }
     }
+    warnOf(members.stream().map(ClusterConfig.Member::host).toList());
     ClusterKeys keys = ClusterKeys.generate(0);
     ClusterConfig cluster =
         build(

@@ -1,6 +1,8 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.config.Durability;
+import dev.lockstep.config.Hosts;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -78,7 +80,7 @@ public class PlacementOptions {
   }
 
   /**
-   * One host for each replica.
+   * One host for each replica. Warns of doubtful ones.
    *
    * @throws ParameterException if the hosts or the ports do not suffice
    */
@@ -95,7 +97,15 @@ public class PlacementOptions {
     if (basePort < 1 || basePort > most) {
       throw bad("--base-port is " + basePort + " but must be 1 to " + most);
     }
+    warnOf(places);
     return places;
+  }
+
+  /** On standard error, so that the output of {@code --json} stays one object. */
+  void warnOf(List<String> places) {
+    PrintWriter err = spec.commandLine().getErr();
+    Hosts.doubts(places).forEach(doubt -> err.println("WARNING: " + doubt + "."));
+    err.flush();
   }
 
   ParameterException bad(String message) {
