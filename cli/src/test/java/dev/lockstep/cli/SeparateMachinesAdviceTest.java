@@ -6,6 +6,8 @@ import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.testsupport.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -69,5 +71,44 @@ class SeparateMachinesAdviceTest extends GroupTest {
     ClusterConfig.Member successor = ClusterDirectory.open(group.path("g")).cluster().member(1);
     assertThat(said)
         .contains("ports %d and %d".formatted(successor.peerPort(), successor.clientPort()));
+  }
+
+  @Test
+  void aReplicaWhoseVolumeIsNotMountedDoesNotGuessItsService() throws Exception {
+    group.init("--replicas 1");
+    Path data = group.path("g/replica-0/data");
+    byte[] header = Files.readAllBytes(data.resolve("log.header"));
+    group.ok("up @g --service kv");
+    group.ok("down @g");
+    Files.move(data, group.path("volume"));
+
+    Files.createDirectory(data);
+    assertThat(group.refused("up @g")).contains("--service");
+    Files.write(data.resolve("log.header"), header); // what init left below the mount point
+    assertThat(group.refused("up @g")).contains("the service kv", "--service");
+  }
+
+  @Test
+  void aRestoredGroupIsNotNew() throws Exception {
+    group.init("--replicas 1");
+    Path data = group.path("g/replica-0/data");
+    byte[] header = Files.readAllBytes(data.resolve("log.header"));
+    group.ok("up @g --service kv");
+    group.ok("kv put @g a 1");
+    group.ok("down @g");
+    group.ok("backup @g/replica-0 @b");
+    group.delete("g/replica-0/data");
+    group.ok("restore @b @g --forget-later-decisions");
+
+    group.delete("g/replica-0/data");
+    group.delete("g/replica-0/service.yaml");
+    Files.write(Files.createDirectory(data).resolve("log.header"), header);
+    assertThat(group.refused("up @g")).contains("--service");
+  }
+
+  @Test
+  void unusedCopiesOfOtherMachinesReplicasDoNotSilenceTheWarning() {
+    group.init("--host-list 127.0.0.1,127.0.0.2");
+    assertThat(group.run("up @g --timeout 1").out()).contains(WARNING);
   }
 }

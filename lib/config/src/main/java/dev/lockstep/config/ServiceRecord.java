@@ -8,7 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The service that wrote a data folder, as {@value #FILE} in that folder records it.
+ * The service that wrote a data folder, as {@value #FILE} in that folder records it. The replica's
+ * folder has a copy, which outlasts the data.
  *
  * @param service the name of a built-in service, or a class name
  * @param classpath where that class is, as absolute paths in the platform's class path syntax;

@@ -147,6 +147,17 @@ public final class ReplicaCommand implements Callable<Integer> {
     }
   }
 
+  /** A start without the data's volume then knows that the group is not new. */
+  private void recordBesideData(Path folder, ServiceRecord service) {
+    try {
+      if (Files.isWritable(folder) && !ServiceRecord.read(folder).equals(Optional.of(service))) {
+        service.write(folder);
+      }
+    } catch (IOException e) {
+      report("the service is not recorded in %s (%s).".formatted(folder, e.getMessage()));
+    }
+  }
+
   private void retire(ReplicaDirectory opened) {
     try {
       opened.retire();
@@ -169,6 +180,7 @@ public final class ReplicaCommand implements Callable<Integer> {
     boolean retired;
     try (ServiceReplica replica = start(opened, chosen)) {
       id = replica.id();
+      recordBesideData(opened.path(), chosen.named());
       Thread closing = new Thread(() -> end(replica), "lockstep-shutdown");
       Runtime.getRuntime().addShutdownHook(closing);
       replica

@@ -4,6 +4,7 @@ import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.LocalReplicas;
 import dev.lockstep.cli.Text;
+import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.services.Services;
 import java.io.IOException;
@@ -74,7 +75,14 @@ public final class ServiceOptions {
     if (chosen.isPresent()) {
       return chosen.get();
     }
-    boolean isNewGroup = replica.isNew();
+    Optional<ServiceRecord> last = ServiceRecord.read(replica.folder());
+    if (last.isPresent() && !last.get().service().equals(FOR_NEW_GROUPS)) {
+      throw new IOException(
+          "%s has run the service %s, but its data has no record of the group's service; mount its volume, or give --service if the data is lost"
+              .formatted(replica.folder(), Text.printable(last.get().service())));
+    }
+    boolean isNewGroup =
+        replica.isNew() && replica.directory().cluster().domains().restored().isEmpty();
     for (LocalReplica other : others) {
       isNewGroup &= other.isNew();
     }
@@ -93,7 +101,7 @@ public final class ServiceOptions {
         && replica.service().isEmpty()
         && replica.isNew()
         && choose(replica).named().service().equals(FOR_NEW_GROUPS)
-        && LocalReplicas.beside(replica).size() + 1 < replica.directory().cluster().view().size()) {
+        && mayHaveOtherMachines(replica)) {
       out.printf(
           "WARNING: replica %d gets the default service %s. If the other machines run another one,"
               + " give their --service with --change-service: at its next start, or to"
@@ -101,6 +109,15 @@ public final class ServiceOptions {
           replica.id(), FOR_NEW_GROUPS);
       out.flush();
     }
+  }
+
+  /**
+   * A folder that was copied to each machine as a whole has unused copies of the other replicas.
+   */
+  private static boolean mayHaveOtherMachines(LocalReplica replica) throws IOException {
+    ClusterConfig cluster = replica.directory().cluster();
+    return LocalReplicas.beside(replica).size() + 1 < cluster.view().size()
+        || cluster.members().stream().map(ClusterConfig.Member::host).distinct().count() > 1;
   }
 
   /** For a group with {@link NodeProcesses}, whose service is not the operator's choice. */
