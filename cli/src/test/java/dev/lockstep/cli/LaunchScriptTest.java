@@ -46,6 +46,8 @@ class LaunchScriptTest {
       throws Exception {
     ProcessBuilder script =
         new ProcessBuilder("bash", file.toString(), command, "two words").redirectErrorStream(true);
+    script.directory(folder.toFile());
+    script.environment().keySet().removeIf(name -> name.matches(".*JAVA.*_OPT(ION)?S"));
     script.environment().put("JAVA_HOME", folder.resolve("java").toString());
     script.environment().putAll(environment);
     Process process = script.start();
@@ -117,5 +119,23 @@ class LaunchScriptTest {
   void argumentsAreTextInEveryLocale() throws Exception {
     assertThat(started(Map.of("LC_ALL", "C"))).startsWith("C.UTF-8");
     assertThat(started(Map.of("LC_ALL", "POSIX"))).startsWith("C.UTF-8");
+  }
+
+  @Test
+  void aReplicaGetsTheOptionsThatItsFolderRemembers() throws Exception {
+    Path replica = Files.createDirectory(folder.resolve("two words"));
+    Files.createFile(replica.resolve("replica.yaml"));
+    Files.writeString(replica.resolve("java-options"), "# -Dno\n\n-XX:+UseZGC -Xmx80m\r\n-Da=b");
+
+    assertThat(started("replica", Map.of()))
+        .contains("-XX:+UseZGC", "-Xmx80m", "-Da=b")
+        .doesNotContain("-XX:+UseParallelGC", "-Xms96m", "-Dno");
+    assertThat(started("replica", Map.of("LOCKSTEP_JAVA_OPTS", "-Dc=d")))
+        .contains("-Xmx80m", "-Dc=d")
+        .doesNotContain("-Da=b");
+    assertThat(started("replica", Map.of("LOCKSTEP_JAVA_OPTS", "-XX:MaxRAMPercentage=60")))
+        .doesNotContain("-Xmx80m");
+    assertThat(started("replica", Map.of("JAVA_TOOL_OPTIONS", "-Xmx1g"))).doesNotContain("-Xmx80m");
+    assertThat(started("log", Map.of())).doesNotContain("-Xmx80m");
   }
 }

@@ -12,12 +12,14 @@ import dev.lockstep.config.Durability;
 import dev.lockstep.config.LimitsBuilder;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.config.Units;
+import dev.lockstep.launch.JavaOptions;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.Weights;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -113,7 +115,7 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
       names = "--heap",
       paramLabel = "SIZE",
       description =
-          "The heap of the smallest replica, like 4GiB, to which the first state quota is fitted. Without it, kv and map get a quota of 16MiB, which 'up' raises, and other services one that fits this command's heap.")
+          "The heap of the smallest replica, like 4GiB, to which the first state quota is fitted. The new replica folders remember it. Without it, kv and map get a quota of 16MiB, which 'up' raises, and other services one that fits this command's heap.")
   private String heap;
 
   @Option(
@@ -171,6 +173,11 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
   @Override
   public Integer call() throws IOException {
     ClusterDirectory made = create();
+    if (heap != null) {
+      for (Path replica : made.replicas()) {
+        JavaOptions.ofHeap(heapBytes().orElseThrow()).write(replica);
+      }
+    }
     afterCreate(made);
     if (json) {
       Json.print(spec.commandLine().getOut(), summary(made));

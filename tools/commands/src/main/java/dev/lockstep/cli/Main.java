@@ -27,15 +27,19 @@ import dev.lockstep.cli.options.Synopses;
 import dev.lockstep.cli.setup.CompletionCommand;
 import dev.lockstep.cli.setup.NewCommand;
 import dev.lockstep.cli.view.ViewCommand;
+import dev.lockstep.config.ConfigException;
 import dev.lockstep.crypto.VerificationException;
 import dev.lockstep.launch.GroupException;
+import dev.lockstep.launch.JavaOptions;
 import dev.lockstep.launch.LogRotation;
 import dev.lockstep.services.ServiceException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -108,8 +112,31 @@ public final class Main implements Runnable {
     // addresses too.
     System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "2");
     LogRotation.start(warning -> System.err.println("lockstep: " + warning));
+    rememberJavaOptions();
     CommandLine command = commandLine(args);
     System.exit(areText(args, command) ? command.execute(args) : BAD_INPUT);
+  }
+
+  /** Done by the started process, so that options with which Java does not start are not kept. */
+  private static void rememberJavaOptions() {
+    String named = System.getenv(JavaOptions.FOLDER_VARIABLE);
+    if (named == null) {
+      return;
+    }
+    Path folder = Path.of(named);
+    JavaOptions options = JavaOptions.parse(System.getenv().getOrDefault(JavaOptions.VARIABLE, ""));
+    try {
+      // A second process of a replica is about to be refused.
+      if (!options.equals(JavaOptions.read(folder))
+          && !(Files.exists(folder.resolve("replica.yaml")) && LocalReplicas.isInUse(folder))) {
+        options.write(folder);
+      }
+    } catch (ConfigException ignored) {
+      // The command reports it.
+    } catch (IOException e) {
+      System.err.println(
+          "lockstep: " + sentence("The Java options are not remembered: " + describe(e)));
+    }
   }
 
   /**

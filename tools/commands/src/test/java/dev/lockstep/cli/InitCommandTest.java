@@ -242,4 +242,34 @@ class InitCommandTest {
     assertThat(refused.code()).isEqualTo(2);
     assertThat(refused.err()).contains("run the command in the administrator's folder");
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "0.0.0.0,b,c,d | 0.0.0.0 is no machine's address",
+        "[::],b,c,d | :: is no machine's address",
+        "localhost,b,c,d | other machines cannot reach localhost",
+        "a,b,c,127.0.0.2 | other machines cannot reach 127.0.0.2",
+        "a,b,c,[::1] | other machines cannot reach ::1",
+        "a,b,c,A. | 2 replicas are on a,"
+      })
+  void aDoubtfulHostListGetsAWarning(String hosts, String warning) throws Exception {
+    Result result = run("init", dir(), "--host-list", hosts, "--json");
+    assertThat(result.code).isZero();
+    assertThat(result.err).startsWith("WARNING: " + warning).hasLineCount(1);
+    assertThat(new ObjectMapper().readTree(result.out).get("replicas")).hasSize(4);
+  }
+
+  @Test
+  void aGroupOnLoopbackGetsNoWarning() {
+    assertThat(run("init", dir(), "--host-list", "localhost,localhost,127.0.0.2,::1").err)
+        .isEmpty();
+  }
+
+  @Test
+  void theReplicasRememberTheHeap() {
+    assertThat(run("init", dir(), "--heap", "768MiB").code).isZero();
+    assertThat(Path.of(dir(), "replica-3", "java-options")).content().endsWith("\n-Xmx768m\n");
+  }
 }

@@ -4,6 +4,7 @@ import dev.lockstep.network.EmulatedWan;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Runs each process in its own JVM, with the Java, the JVM options and the class path of this
- * process. It outlives this process and its terminal.
+ * process, and the {@link JavaOptions} of its folder. It outlives this process and its terminal.
  */
 @NullMarked
 public final class JvmLauncher implements Launcher {
@@ -45,7 +46,10 @@ public final class JvmLauncher implements Launcher {
     if (Files.isExecutable(SETSID)) {
       command.add(SETSID.toString());
     }
-    List<String> options = ManagementFactory.getRuntimeMXBean().getInputArguments();
+    List<String> own = ManagementFactory.getRuntimeMXBean().getInputArguments();
+    String given = System.getenv(JavaOptions.VARIABLE);
+    JavaOptions remembered = remembered(process);
+    List<String> options = remembered.command(own, given);
     String classPath = System.getProperty("java.class.path");
     command.addAll(
         classPath.endsWith(".jar") && !classPath.contains(File.pathSeparator)
@@ -57,6 +61,10 @@ public final class JvmLauncher implements Launcher {
     builder
         .environment()
         .put(LogRotation.FILE_VARIABLE, process.logFile().toAbsolutePath().toString());
+    builder.environment().put(JavaOptions.VARIABLE, remembered.next(own, given).toString());
+    builder
+        .environment()
+        .put(JavaOptions.FOLDER_VARIABLE, process.folder().toAbsolutePath().toString());
     ProcessHandle handle =
         builder
             .redirectInput(ProcessBuilder.Redirect.from(nothing()))
@@ -66,6 +74,25 @@ public final class JvmLauncher implements Launcher {
             .toHandle();
     new PidFile(process.pidFile()).write(handle);
     return handle;
+  }
+
+  /** At its first start, a replica without options gets the heap of one beside it. */
+  static JavaOptions remembered(ProcessSpec process) throws IOException {
+    Path folder = process.folder().toAbsolutePath().normalize();
+    Matcher replica = REPLICA_FOLDER.matcher(String.valueOf(folder.getFileName()));
+    if (replica.matches()
+        && !Files.exists(folder.resolve(JavaOptions.FILE))
+        && !Files.exists(process.logFile())) {
+      try (DirectoryStream<Path> others =
+          Files.newDirectoryStream(folder.resolveSibling("."), "replica-*")) {
+        for (Path other : others) {
+          if (Files.isReadable(other.resolve(JavaOptions.FILE))) {
+            return JavaOptions.read(other).heap();
+          }
+        }
+      }
+    }
+    return JavaOptions.read(folder);
   }
 
   /** A process emulates distances exactly if its cluster does. A replica's clients are with it. */

@@ -164,7 +164,7 @@ public final class LocalProcesses {
     for (ProcessSpec process : processes) {
       Optional<ProcessHandle> running = launcher.find(process);
       if (running.isPresent()) {
-        running.get().destroy();
+        askToStop(process, running.get());
         stopping.put(process, running.get());
         continue;
       }
@@ -202,8 +202,17 @@ public final class LocalProcesses {
   public boolean stop(ProcessSpec process, Duration timeout)
       throws IOException, InterruptedException {
     Optional<ProcessHandle> running = launcher.find(process);
-    running.ifPresent(ProcessHandle::destroy);
+    running.ifPresent(handle -> askToStop(process, handle));
     return running.isEmpty() || exits(running.get(), timeout.toNanos());
+  }
+
+  private static void askToStop(ProcessSpec process, ProcessHandle handle) {
+    try {
+      JavaOptions.keepHeap(handle, process.folder());
+    } catch (IOException ignored) {
+      // A process must also stop on a full disk.
+    }
+    handle.destroy();
   }
 
   private static boolean exits(ProcessHandle process, long nanos) throws InterruptedException {
