@@ -39,7 +39,8 @@ final class MeterMirror {
   }
 
   private synchronized void add(Meter meter) {
-    if (!ended) {
+    // The application may bind the meters of the process itself.
+    if (!ended && meter.getId().getName().startsWith("lockstep.")) {
       added.computeIfAbsent(meter.getId(), id -> registerCopy(meter));
     }
   }
