@@ -148,4 +148,9 @@ final class DiskLog implements VoteLog {
       log.close();
     }
   }
+
+  @Override
+  public void loseVotes() {
+    log.loseVotes();
+  }
 }

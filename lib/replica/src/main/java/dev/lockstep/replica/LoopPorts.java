@@ -58,9 +58,6 @@ final class LoopPorts implements Actions {
   /** The ticket of the last decision that the log was given, or 0. */
   private long lastDecided;
 
-  /** The newest view that the core has told of, or null. */
-  private View newest;
-
   /** ACCEPTs that were signed or checked, of which the core was not told yet. */
   private final ArrayDeque<Consumer<Replica>> answers = new ArrayDeque<>();
 
@@ -95,10 +92,6 @@ final class LoopPorts implements Actions {
     this.checkpoints = checkpoints;
     this.reader = reader;
     this.counters = counters;
-  }
-
-  View newestView() {
-    return newest == null ? protocol.view() : newest;
   }
 
   /** Hands the records over. Returns the highest ticket that is durable now, 0 if none is. */
@@ -336,7 +329,7 @@ final class LoopPorts implements Actions {
         view.learners().stream().map(View.Member::replica).toList(),
         view.faults());
     counters.onView(view.everybody().map(View.Member::replica).collect(Collectors.toSet()));
-    newest = view;
+
     links.follow(view, protocol.runningOrNull().peers());
   }
 
@@ -349,5 +342,18 @@ final class LoopPorts implements Actions {
   @Override
   public void halt(String reason) {
     protocol.halt(reason);
+  }
+
+  @Override
+  public void loseVotes() {
+    LOG.warn(
+        "replica {}: its data folder is older than what its peers have seen of it, so its votes are lost; it recovers from the other replicas before it votes again",
+        self);
+    log.loseVotes();
+  }
+
+  @Override
+  public boolean canExecute(View state, View next) {
+    return executor.canExecute(state, next);
   }
 }

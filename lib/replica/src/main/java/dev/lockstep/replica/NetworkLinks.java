@@ -11,6 +11,7 @@ import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.protocol.message.FetchEffects;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Seen;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
@@ -131,7 +132,11 @@ final class NetworkLinks implements Links {
   @Override
   public void send(int peer, Message.ReplicaMessage message) {
     // An earlier release would count it as a malformed message.
-    if (!(message instanceof FetchEffects) || peers.speaks(peer, WireVersions.THIRD_RULES)) {
+    boolean isKnown =
+        message instanceof Seen
+            ? peers.speaks(peer, WireVersions.FOURTH_RULES)
+            : !(message instanceof FetchEffects) || peers.speaks(peer, WireVersions.THIRD_RULES);
+    if (isKnown) {
       peers.send(peer, Codec.encode(message));
     }
   }

@@ -146,7 +146,9 @@ final class OfflineReplica {
         ServiceVersions versions = new ServiceVersions(given.service, failure::complete);
         executor.startIn(versions, ServiceVersions.viewOf(start, given.cluster.view()));
         // It explains a checkpoint that cannot be read, too.
-        versions.refusal(setup, found, executor.inForce.get()).ifPresent(failure::obtrudeValue);
+        versions
+            .refusal(setup, found, executor.inForce.get(), last)
+            .ifPresent(failure::obtrudeValue);
         OfflineCore core =
             new OfflineCore(
                 given.cluster, given.settings, given.credentials, found, stored != null);

@@ -114,12 +114,16 @@ public final class ReplicaAssembly {
         new Replica(
             given.core(stored != null), given.rules(), given.signer(), given.verifier(), actions);
     core.onDroppedVotes(log.droppedVotes());
-    serviceWatch.startFrom(given, state, core, protocol.loop());
-    new LogReplay(self, log, failStop, environment)
-        .run(
-            state.checkpoint() == null ? 0 : state.checkpoint().instance(),
-            (part, done) ->
-                protocol.loop().execute(() -> protocol.replay(core, ports, state, part, done)));
+    long covered = state.checkpoint() == null ? 0 : state.checkpoint().instance();
+    serviceWatch.startFrom(given, state, log.readableUpTo(covered), core, protocol.loop());
+    // A log from instance 1 may be of a version that the code has dropped.
+    if (covered > 0 || executor.canExecute(given.firstView(), given.firstView())) {
+      new LogReplay(self, log, failStop, environment)
+          .run(
+              covered,
+              (part, done) ->
+                  protocol.loop().execute(() -> protocol.replay(core, ports, state, part, done)));
+    }
     serviceWatch.onReplayed(given);
     environment.await(
         CompletableFuture.runAsync(() -> protocol.start(core, ports, state), protocol.loop()),
@@ -220,7 +224,17 @@ public final class ReplicaAssembly {
   }
 
   private void followVersions() {
-    serviceWatch.versions().requireKnown(ports.newestView(), serviceWatch.inForce().get());
+    Replica core = coreOrNull();
+    if (core != null) {
+      serviceWatch.versions().requireKnown(newestView(), core.inspect().highestHeard() > 0);
+    }
+  }
+
+  /** The newest certified view. On the protocol loop, after the start. */
+  View newestView() {
+    return protocol.runningOrNull() == null
+        ? protocol.view()
+        : protocol.runningOrNull().inspect().certifiedView();
   }
 
   // ---- what the network brings, on the protocol loop

@@ -118,6 +118,8 @@ final class ReplicaServer {
     PeerQueries asked = new PeerQueries(protocol, links.peers());
     peerAddress = links.listen(parts, direct, asked);
     protocol.loop().repeat(this::refreshContacts, 1000);
+    VersionPoll poll = new VersionPoll(parts.serviceWatch().versions(), asked::ask);
+    protocol.loop().repeat(() -> poll.look(parts.newestView(), protocol.connected()), 1000);
     clientAddress = listener.start().join();
     if (given.settings.adminPort() != ReplicaSettings.NO_ADMIN) {
       AdminServer server = adminServer();

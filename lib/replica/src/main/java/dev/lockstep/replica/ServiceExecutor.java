@@ -202,6 +202,11 @@ final class ServiceExecutor {
     return executing;
   }
 
+  /** See {@link ServiceVersions#canExecute}. Any thread, after the start. */
+  boolean canExecute(View state, View next) {
+    return versions.canExecute(state, next);
+  }
+
   /** Whether that is the protocol loop. */
   boolean isInPlace() {
     return isInPlace;

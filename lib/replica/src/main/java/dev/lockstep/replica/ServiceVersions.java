@@ -43,6 +43,8 @@ final class ServiceVersions {
     boolean revert(Snapshot earlier);
   }
 
+  private static final int LOOKS_AHEAD = 5;
+
   private final VersionedService service;
 
   /**
@@ -53,6 +55,9 @@ final class ServiceVersions {
 
   private final ServiceRange range;
   private final Consumer<String> onFatal;
+
+  /** Looks in a row at which the code was too new for the group. */
+  private int looksAhead;
 
   /** Throws {@link IllegalArgumentException} if the service's versions make no range. */
   ServiceVersions(Executable executable, Consumer<String> onFatal) {
@@ -88,8 +93,10 @@ final class ServiceVersions {
    * Why this code cannot continue from what a start has found, if it cannot.
    *
    * @param start the versions of the checkpoint
+   * @param lastDecision of the log
    */
-  Optional<String> refusal(ReplicaSetup given, StartState found, VersionsQuery start) {
+  Optional<String> refusal(
+      ReplicaSetup given, StartState found, VersionsQuery start, long lastDecision) {
     int first = start.inForce();
     int newest = start.ofView();
     for (Domains.Restored restore : given.domains().restored()) {
@@ -97,13 +104,18 @@ final class ServiceVersions {
     }
     for (Record each : found.records()) {
       if (each instanceof Record.Certified certified) {
-        newest = Math.max(newest, certified.view().view().serviceVersion());
+        View view = certified.view().view();
+        // Its peers will say whether a switch that it has not reached has failed.
+        newest =
+            mayLack(view) && view.firstInstance() > lastDecision
+                ? newest
+                : Math.max(newest, view.serviceVersion());
       }
     }
     newest = needed(newest, start);
     boolean isFounder =
         found.kind() == StartState.Kind.FRESH && given.firstView().contains(given.self());
-    if (newest > range.newest() || (isFounder && newest < range.oldest())) {
+    if (newest > range.newest() || ((isFounder || lastDecision > 0) && newest < range.oldest())) {
       return Optional.of(lacks(newest));
     }
     // Without a checkpoint it may get a later state from the others.
@@ -117,11 +129,37 @@ final class ServiceVersions {
     return ofView == now.ofView() ? now.inForce() : ofView;
   }
 
-  /** Stops the replica if the group has gone beyond this code. Any thread. */
-  void requireKnown(View view, VersionsQuery now) {
-    if (needed(view.serviceVersion(), now) > range.newest()) {
-      onFatal.accept(lacks(view.serviceVersion()));
+  /**
+   * False where the replica may get on with a later state instead: the code has dropped this
+   * version, or it lacks one whose migration may have failed. Any thread.
+   */
+  boolean canExecute(View state, View next) {
+    return state.serviceVersion() >= range.oldest()
+        && (next.serviceVersion() == state.serviceVersion() || !mayLack(next));
+  }
+
+  /** Whether the code lacks the version of a view, which need not have come into force. */
+  boolean mayLack(View view) {
+    return view.serviceVersion() > range.newest() && view.rulesVersion() >= RulesVersion.FOURTH;
+  }
+
+  /**
+   * Stops the replica if the group has gone beyond this code, or has not reached it. It reads no
+   * state, which might be forged. Called once a second.
+   *
+   * @param hearsPeers whether a correct member has spoken, and so has shown its newest view
+   */
+  void requireKnown(View newest, boolean hearsPeers) {
+    looksAhead = hearsPeers && newest.serviceVersion() < range.oldest() ? looksAhead + 1 : 0;
+    if (looksAhead > LOOKS_AHEAD
+        || (newest.serviceVersion() > range.newest() && !mayLack(newest))) {
+      stopFor(newest.serviceVersion());
     }
+  }
+
+  /** The group needs a version that this code lacks. Any thread. */
+  void stopFor(int version) {
+    onFatal.accept(lacks(version));
   }
 
   /**

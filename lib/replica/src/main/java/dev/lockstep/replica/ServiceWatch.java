@@ -101,12 +101,13 @@ final class ServiceWatch {
    *
    * @throws IOException if the code lacks a version that the group needs
    */
-  void startFrom(ReplicaSetup given, StartState found, Replica core, TaskQueue loop)
+  void startFrom(
+      ReplicaSetup given, StartState found, long lastDecision, Replica core, TaskQueue loop)
       throws IOException {
     executor.startIn(versions, ServiceVersions.viewOf(found.checkpoint(), given.firstView()));
     Optional<String> refusal =
         versions
-            .refusal(given, found, inForce().get())
+            .refusal(given, found, inForce().get(), lastDecision)
             .or(() -> findings.refusal(past(given, found)));
     if (refusal.isPresent()) {
       throw new IOException(refusal.get());

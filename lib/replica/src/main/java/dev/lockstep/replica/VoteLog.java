@@ -40,6 +40,9 @@ interface VoteLog extends Closeable {
     return true;
   }
 
+  /** See {@link dev.lockstep.protocol.port.VoteStorage#loseVotes}. */
+  default void loseVotes() {}
+
   /** Takes a record; tickets ascend by one. */
   void append(long ticket, Record record);
 

@@ -70,9 +70,7 @@ final class LogTruncation {
     force.force();
     long synced = force.synced();
     long first = dropped.get(dropped.size() - 1).number() + 1;
-    long muted = appender.lastMuted();
-    boolean recovered = muted >= header.lostAt() && muted <= synced;
-    store(header.withFirstSegment(first, synced, recovered ? 0 : header.lostAt()));
+    storeFirstSegment(first, synced);
     index.dropSegmentsBefore(first);
     for (Segment segment : dropped) {
       segments.remove(segment.number());
@@ -84,6 +82,17 @@ final class LogTruncation {
       }
     }
     disk.syncDirectory(directory);
+  }
+
+  private synchronized void storeFirstSegment(long first, long synced) throws IOException {
+    long muted = appender.lastMuted();
+    boolean recovered = muted >= header.lostAt() && muted <= synced;
+    store(header.withFirstSegment(first, synced, recovered ? 0 : header.lostAt()));
+  }
+
+  /** The votes before this record count as lost. Any thread. */
+  synchronized void markLost(long ordinal) throws IOException {
+    store(header.withFirstSegment(header.firstSegment(), header.synced(), ordinal));
   }
 
   /** Sets the mark of a clean shutdown. When the log's thread has ended. */

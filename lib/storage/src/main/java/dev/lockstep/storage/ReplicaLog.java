@@ -376,6 +376,18 @@ public final class ReplicaLog implements Closeable {
     return thread.flush(items);
   }
 
+  /**
+   * Makes each start a loss until the next MUTED record. Returns when that is on the disk. Owner
+   * thread.
+   */
+  public void loseVotes() {
+    try {
+      truncation.markLost(confirmed.getAsLong() + 1);
+    } catch (IOException e) {
+      fail(e);
+    }
+  }
+
   /** The highest ticket that is as durable as the mode demands. */
   public long confirmedTicket() {
     return monitor.confirmed();

@@ -9,6 +9,7 @@ import dev.lockstep.simulator.machine.Variant;
 import dev.lockstep.simulator.mutant.Mutant;
 import dev.lockstep.simulator.mutant.MutantHunt;
 import dev.lockstep.simulator.mutant.Mutants;
+import dev.lockstep.simulator.mutant.Reach;
 import dev.lockstep.simulator.plan.Fault;
 import dev.lockstep.simulator.plan.Restrictions;
 import dev.lockstep.simulator.plan.RunConfig;
@@ -171,6 +172,11 @@ final class SimCommand implements Callable<Integer> {
       description = "Run with one rule broken; without seeds, hunt this mutant only.")
   private String mutantName;
 
+  @Option(
+      names = "--reach",
+      description = "With --seeds: report for which mutants' rules the runs reach the rare case.")
+  private boolean reach;
+
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -181,6 +187,7 @@ final class SimCommand implements Callable<Integer> {
     if (list) {
       return list();
     }
+    ReplicaLogs.silence();
     Mutant mutant = mutantName == null ? null : mutantNamed();
     if (mutants || (mutant != null && seed == null && seeds == null)) {
       return hunt(mutant == null ? Mutants.all() : List.of(mutant));
@@ -190,6 +197,9 @@ final class SimCommand implements Callable<Integer> {
     }
     if ((traceHash && (seeds == null || mutant != null)) || (against != null && !traceHash)) {
       throw bad("--trace-hash goes with --seeds A-B and without a mutant, --against with it");
+    }
+    if (reach && (seeds == null || mutant != null)) {
+      throw bad("--reach goes with --seeds A-B and without a mutant");
     }
     Restrictions restrictions = restrictions();
     Variant variant = mutant == null ? Variant.standard() : mutant.variant();
@@ -251,16 +261,22 @@ final class SimCommand implements Callable<Integer> {
     if (traceHash) {
       return hashes(TraceHashes.of(ends[0], ends[1], restrictions));
     }
+    Reach probes = reach ? new Reach() : null;
     SimulationRunner.Options options =
         SimulationRunner.Options.of(ends[0], ends[1], restrictions, errors())
             .withThreads(workers())
-            .withVariant(variant)
+            .withVariant(probes == null ? variant : probes.variant())
             .withCheckpoint(resume);
     Summary summary = new SimulationRunner(options).run();
+    Map<String, Object> figures = summary.toMap();
+    if (probes != null) {
+      figures.put("reached", probes.reached());
+      figures.put("not_reached", probes.missed());
+    }
     if (json) {
-      printJson(summary.toMap());
+      printJson(figures);
     } else {
-      print(summary.toMap());
+      print(figures);
     }
     return summary.isClean() ? 0 : FOUND_SOMETHING;
   }

@@ -81,6 +81,7 @@ public final class Codec {
   private static final int LEASED_REPLY = 35;
   private static final int FETCH_EFFECTS = 36;
   private static final int EFFECT_LIST = 37;
+  private static final int SEEN = 38;
 
   private Codec() {}
 
@@ -162,6 +163,8 @@ public final class Codec {
       out.u8(FETCH_EFFECTS).i64(fetch.first()).i64(fetch.last()).flag(fetch.diverged());
     } else if (message instanceof EffectList list) {
       out.u8(EFFECT_LIST).i64(list.first()).bytes(list.checksums());
+    } else if (message instanceof Seen seen) {
+      seen.encodeTo(out.u8(SEEN));
     } else {
       throw new IllegalArgumentException("no codec for " + message);
     }
@@ -212,6 +215,7 @@ public final class Codec {
           case RESULTS -> new Results(in.i64(), in.i64());
           case FETCH_EFFECTS -> new FetchEffects(in.i64(), in.i64(), in.flag());
           case EFFECT_LIST -> EffectList.decode(in);
+          case SEEN -> Seen.decode(in);
           case CERTIFY -> new Certify(in.i32(), Elements.signature(in));
           case VIEWS -> new Views(Elements.views(in), in.i32(), Elements.signature(in));
           case FETCH_VIEWS -> new FetchViews(in.i32());

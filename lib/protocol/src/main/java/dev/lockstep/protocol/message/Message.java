@@ -17,7 +17,8 @@ public sealed interface Message {
   }
 
   /** Replica messages that have a file of their own. */
-  sealed interface Separate extends ReplicaMessage permits LeaseMessage, FetchEffects, EffectList {}
+  sealed interface Separate extends ReplicaMessage
+      permits LeaseMessage, FetchEffects, EffectList, Seen {}
 
   /** Messages from a client to a replica. */
   sealed interface FromClient extends Message {}

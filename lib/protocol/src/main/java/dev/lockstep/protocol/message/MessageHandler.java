@@ -88,5 +88,7 @@ public interface MessageHandler {
 
   default void onFetchEffects(int from, FetchEffects message) {}
 
+  default void onSeen(int from, Seen message) {}
+
   default void onEffectList(int from, EffectList message) {}
 }

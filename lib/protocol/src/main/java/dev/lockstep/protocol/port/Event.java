@@ -59,5 +59,7 @@ public enum Event {
   /** The leader answers a read alone. */
   LEASED_READ,
   /** A change of leader waits for a lease that this replica may have granted. */
-  WAITED_FOR_LEASE
+  WAITED_FOR_LEASE,
+  /** A peer has shown this replica a word of its own that its data lacks. */
+  OLD_COPY
 }

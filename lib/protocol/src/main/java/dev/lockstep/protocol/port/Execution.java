@@ -3,6 +3,7 @@ package dev.lockstep.protocol.port;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.replica.Replica;
+import dev.lockstep.protocol.view.View;
 
 /** The service. It works in the order of these calls, behind the protocol. */
 public interface Execution {
@@ -49,4 +50,12 @@ public interface Execution {
    * answer with {@link Replica#onInstalled}. Nothing is delivered in between.
    */
   void install(Checkpoint checkpoint);
+
+  /**
+   * Whether the service's code can take a state of one view through an instance of the same or the
+   * next one (RULES 49). If not, the replica waits for a later state.
+   */
+  default boolean canExecute(View state, View next) {
+    return true;
+  }
 }

@@ -30,4 +30,7 @@ public interface VoteStorage {
    * mutes always are.
    */
   void truncate(long below);
+
+  /** From now on a start finds the votes lost, until a new incarnation is stored (RULES 60). */
+  default void loseVotes() {}
 }

@@ -26,6 +26,7 @@ import dev.lockstep.protocol.replica.delivery.EffectComparison;
 import dev.lockstep.protocol.replica.delivery.ExecutionQueue;
 import dev.lockstep.protocol.replica.delivery.ResultComparison;
 import dev.lockstep.protocol.replica.delivery.RunAhead;
+import dev.lockstep.protocol.replica.facts.Handover;
 import dev.lockstep.protocol.replica.lease.LeaseGrantor;
 import dev.lockstep.protocol.replica.lease.LeaseHolder;
 import dev.lockstep.protocol.replica.membership.LatencyReporter;
@@ -39,6 +40,7 @@ import dev.lockstep.protocol.replica.ordering.InstanceWatch;
 import dev.lockstep.protocol.replica.ordering.Proposer;
 import dev.lockstep.protocol.replica.ordering.ValueFetcher;
 import dev.lockstep.protocol.replica.ordering.Voter;
+import dev.lockstep.protocol.replica.recovery.OldCopies;
 import dev.lockstep.protocol.replica.recovery.ReadGate;
 import dev.lockstep.protocol.replica.recovery.Recovery;
 import dev.lockstep.protocol.replica.regency.Ability;
@@ -96,6 +98,7 @@ final class Assembly extends AllFacts {
   final RoundTrips roundTrips;
   final ValueServer valueServer;
   final Recovery recovery;
+  final OldCopies oldCopies;
   final ReadGate reads;
   final Checkpoints checkpoints;
   final CheckpointServer checkpointServer;
@@ -189,6 +192,20 @@ final class Assembly extends AllFacts {
             self, views, clock, out, window, timeouts, config.entropy(), timing.statusPeriod());
     valueServer = new ValueServer(views, out, log, window, costs, carrier, pool, server);
     recovery = recovery();
+    oldCopies =
+        new OldCopies(
+            self,
+            genesis,
+            views,
+            out,
+            log,
+            regency,
+            voice,
+            incarnations,
+            costs,
+            verifier,
+            rules.restart(),
+            this::onOldCopy);
     reads = reads();
 
     // States: own ones, and those of others.
@@ -363,6 +380,7 @@ final class Assembly extends AllFacts {
         early,
         pool,
         timeouts,
+        new Handover(self, views, log, peers, voice, rules.transfer()),
         rules.progress(),
         timing.fetchPeriod(),
         timing.statusPeriod());
@@ -423,6 +441,14 @@ final class Assembly extends AllFacts {
         PINNED_PERIODS * timing.statusPeriod());
   }
 
+  private void onOldCopy(long claim) {
+    ports.loseVotes();
+    if (regency.leadsInAnyOpenView()) {
+      proposer.abdicate("its data is an old copy");
+    }
+    recovery.onOldCopy(claim);
+  }
+
   private StallCheckpoints stallCheckpoints() {
     return new StallCheckpoints(
         views,
@@ -430,6 +456,10 @@ final class Assembly extends AllFacts {
         log,
         peers,
         pool,
+        () ->
+            window.highestVoted() > 0
+                || !regency.isSynced()
+                || regency.asked() > regency.installed(),
         () -> executing.size() == 0 && transfer.mayDeliver(log.last() + 1),
         runAhead::undoAll,
         checkpoints,

@@ -5,6 +5,7 @@ import dev.lockstep.protocol.message.FetchEffects;
 import dev.lockstep.protocol.message.LeaseMessage;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.MessageHandler;
+import dev.lockstep.protocol.message.Seen;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.facts.Early.Kind;
 
@@ -55,6 +56,7 @@ final class Inbox implements MessageHandler {
   @Override
   public void onAccept(int from, Message.Accept accept) {
     parts.peers.onVote(from);
+    parts.oldCopies.onAccept(from, accept);
     if (isOpen(Kind.ACCEPT, from, accept, () -> onAccept(from, accept))) {
       parts.voter.onAccept(from, accept);
     }
@@ -133,6 +135,11 @@ final class Inbox implements MessageHandler {
   }
 
   @Override
+  public void onSeen(int from, Seen seen) {
+    parts.oldCopies.onSeen(from, seen);
+  }
+
+  @Override
   public void onEffectList(int from, EffectList list) {
     parts.effects.onList(from, list);
   }
@@ -186,6 +193,7 @@ final class Inbox implements MessageHandler {
     parts.fetcher.onClaim(from, status.lastDelivered());
     parts.checkpointServer.onStatus(from, status.lastDelivered());
     parts.returns.onHeard(from);
+    parts.oldCopies.onStatus(from);
     parts.stops.onStatus(from, status);
     parts.status.onStatus(from, status);
   }
@@ -226,6 +234,9 @@ final class Inbox implements MessageHandler {
   @Override
   public void onOffers(int from, Message.Offers offers) {
     parts.transfer.onOffers(from, offers);
+    if (parts.transfer.lacksHashOfLast()) {
+      parts.stallCheckpoints.onClaimOfLast();
+    }
   }
 
   @Override

@@ -122,4 +122,14 @@ public final class Inspection {
     }
     return out.toString();
   }
+
+  /** The newest view that is certified here. No unverified state has a say in it. */
+  public View certifiedView() {
+    return parts.views.certified();
+  }
+
+  /** The highest instance of a peer's ACCEPT that has arrived since the start, or 0. */
+  public long highestVoteOf(int peer) {
+    return parts.oldCopies.highestVoteOf(peer);
+  }
 }

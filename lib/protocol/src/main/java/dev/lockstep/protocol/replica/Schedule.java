@@ -69,7 +69,7 @@ final class Schedule {
     parts.status.onTime();
     parts.roundTrips.onTime();
     parts.fetcher.onTime();
-    if (parts.fetcher.isOutOfReach()) {
+    if (parts.transfer.isOutOfReach()) {
       parts.transfer.onOutOfReach();
     }
     parts.pool.forgetOld(

@@ -92,4 +92,17 @@ public interface RestartRule {
   default boolean mayPropose(boolean isRemembered) {
     return isRemembered;
   }
+
+  /**
+   * Whether a replica that is shown a word of its own which it has forgotten counts its votes as
+   * lost (trace F102).
+   */
+  default boolean noticesOldCopy() {
+    return true;
+  }
+
+  /** Whether what a peer shows counts as this replica's own word (trace F103). */
+  default boolean isOwnWord(boolean isSigned) {
+    return isSigned;
+  }
 }

@@ -104,4 +104,35 @@ public interface TransferRule {
   default boolean mayCheckpoint(ViewHistory views) {
     return views.isCertified(views.newestDecided().id());
   }
+
+  /**
+   * Whether the members of the view before count too, while the new one cannot do without them
+   * (trace F98).
+   */
+  default boolean countsFormerView() {
+    return true;
+  }
+
+  /** Whether a stalled group gives the hash of a state whose view is not certified (trace F99). */
+  default boolean hashesInStall() {
+    return true;
+  }
+
+  /**
+   * Whether the group tries to go on, and does not: then a peer's transfer may be what it waits for
+   * (trace F100).
+   *
+   * @param hasOtherWork whether an instance is open or a leader is being replaced
+   */
+  default boolean isWaiting(int requests, boolean hasOtherWork) {
+    return requests > 0 || hasOtherWork;
+  }
+
+  /**
+   * Whether a replica takes the state of others in place of what its code cannot execute (trace
+   * F101).
+   */
+  default boolean skipsOtherVersions() {
+    return true;
+  }
 }

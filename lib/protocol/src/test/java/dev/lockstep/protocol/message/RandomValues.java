@@ -91,6 +91,10 @@ public final class RandomValues {
         new LeaseMessage(oneOf(LeaseMessage.Step.values()), i32(), i64(), i64(), i64()),
         new FetchEffects(i64(), i64(), i32() > 0),
         new EffectList(i64(), bytes()),
+        new Seen(
+            new Claim(i32(), i64(), Bytes.EMPTY),
+            i32(),
+            new Message.Accept(i64(), i64(), digest(), Bytes.EMPTY)),
         new LeasedReply(
             new Message.Reply(
                 i32(), i64(), i64(), digest(), Outcome.EXECUTED, digest(), bytes(), i64())),

@@ -54,6 +54,9 @@ public final class DataFolder {
   /** Bits have flipped, and no start has ended since. */
   private boolean isDamaged;
 
+  /** The power has failed, and no start has ended since. */
+  private boolean hasRebooted;
+
   DataFolder(World world, int replica) {
     this.world = world;
     this.replica = replica;
@@ -153,7 +156,7 @@ public final class DataFolder {
   }
 
   /** The instances of the published checkpoints, ascending. */
-  List<Long> checkpoints() {
+  public List<Long> checkpoints() {
     return files(".ckpt").stream()
         .map(each -> Long.valueOf(each.getFileName().toString().replaceAll("\\D", "")))
         .toList();
@@ -208,6 +211,7 @@ public final class DataFolder {
   /** Without a source of chance, nothing survives that is not synced. */
   void cutPower(@Nullable SplittableRandom random) {
     volume.cutPower(random);
+    hasRebooted = true;
     // After a reboot, nothing tells damage to the last synced record from a torn write.
     boots += isDamaged && world.config().durable() ? 0 : 1;
   }
@@ -218,11 +222,27 @@ public final class DataFolder {
     isDamaged = false;
   }
 
-  boolean isDamaged() {
+  /** All that it holds now, as a snapshot of the machine would. */
+  public Volume snapshot() {
+    return volume.snapshot();
+  }
+
+  void putBack(Volume copy) {
+    volume.replaceWith(copy);
+    isDamaged = false;
+  }
+
+  /** Whether it has no checkpoint and no record. */
+  boolean isEmpty() {
+    return files(".ckpt").isEmpty() && files(".seg").isEmpty();
+  }
+
+  public boolean isDamaged() {
     return isDamaged;
   }
 
   void onRepaired() {
+    hasRebooted = false;
     isDamaged = false;
   }
 
@@ -316,13 +336,16 @@ public final class DataFolder {
 
   /** Drops the records that a mutant's start does not find. Returns all, or null if none goes. */
   @Nullable List<Record> forget(Flaw flaw) {
-    if (flaw == Flaw.NONE || !world.config().durable() || !Files.exists(path)) {
+    if (flaw == Flaw.NONE || (hasRebooted && !world.config().durable()) || !Files.exists(path)) {
       return null;
     }
     List<Record> all = records();
     List<Record> kept = flaw.remembered(all);
     LogReader.Header header = access(() -> Optional.ofNullable(reader().header())).orElse(null);
-    if (kept.size() == all.size() || isDamaged || header == null || header.lost()) {
+    if (kept.size() == all.size()
+        || isDamaged
+        || header == null
+        || (header.lost() && all.stream().noneMatch(Record.Muted.class::isInstance))) {
       return null;
     }
     rewrite(kept);

@@ -34,6 +34,12 @@ public final class Machine {
   /** Its votes are lost, and the replica has not recovered yet. */
   private boolean amnesiac;
 
+  /** Its folder is an old copy, and the replica has not noticed yet. */
+  private boolean oldCopy;
+
+  /** The oldest version of the service that the code on this machine has. */
+  private int oldestVersion = 1;
+
   private long highestDelivered;
 
   /** What the wall clock shows too much, in microseconds. */
@@ -272,6 +278,42 @@ public final class Machine {
   /** The votes of the replica are lost. */
   void forgets() {
     amnesiac = true;
+  }
+
+  /** Somebody puts an old copy of the folder back, while no process runs. */
+  public void putBack(Volume copy) {
+    disk.putBack(copy);
+    amnesiac = true;
+    oldCopy = true;
+  }
+
+  /** Whether it runs on an old copy, and has not noticed yet. */
+  public boolean isOldCopy() {
+    return oldCopy;
+  }
+
+  /** The replica knows that its votes are lost. */
+  void onLossNoticed() {
+    amnesiac = true;
+    oldCopy = false;
+  }
+
+  int oldestVersion() {
+    return oldestVersion;
+  }
+
+  /**
+   * Half of the machines that start without data get code that has dropped all versions before this
+   * one.
+   */
+  void mayDropVersions(int inForce) {
+    if (inForce > oldestVersion
+        && world.config().checkpointing().period() > 0
+        && disk.isEmpty()
+        && world.storage().nextBoolean()) {
+      oldestVersion = inForce;
+      world.figures().happened("versions-dropped");
+    }
   }
 
   /** It may vote again. */

@@ -4,7 +4,9 @@ import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.replica.ReplicaStatus;
 import dev.lockstep.simulator.Sighting;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
@@ -72,6 +74,9 @@ public final class ReplicaNode {
       return;
     }
     machine.powerUp();
+    if (output == null) {
+      machine.mayDropVersions(world.serviceVersion());
+    }
     process = new ReplicaProcess(world, network, machine, output, given);
     process.start();
   }
@@ -112,6 +117,7 @@ public final class ReplicaNode {
   public void shutDown(long until) {
     if (isRunning()) {
       process.shutDown(() -> dieUntil(until));
+      network.losePending(id);
     }
   }
 
@@ -127,7 +133,7 @@ public final class ReplicaNode {
   }
 
   /** Whether it will never be there again; known from the start, since it counts against f. */
-  boolean isGone() {
+  public boolean isGone() {
     return gone;
   }
 
@@ -221,6 +227,25 @@ public final class ReplicaNode {
     kill(0);
     machine.disk().keep(kept);
     saw(new Sighting.Damaged(id));
+  }
+
+  /** What its log holds, or is about to. */
+  public List<Record> records() {
+    List<Record> all = new ArrayList<>(machine.disk().records());
+    if (process != null) {
+      process.unconfirmed().stream().filter(each -> !all.contains(each)).forEach(all::add);
+    }
+    return all;
+  }
+
+  /** What it says of itself. Only while it runs. */
+  public ReplicaStatus health() {
+    return process.assembly().statusNow();
+  }
+
+  /** How many more members may stop, by its judgement. Only while it runs. */
+  public int spareMembers() {
+    return process.assembly().spareMembers();
   }
 
   void saw(Sighting sighting) {

@@ -39,8 +39,8 @@ final class ReplicaProcess implements SimReplica, StopSwitch {
   private final SimLinks links;
   private final ReplicaAssembly assembly;
 
-  /** Of the records that the checkers have not seen confirmed. */
-  private final ArrayDeque<Long> tickets = new ArrayDeque<>();
+  /** The records that the checkers have not seen confirmed. */
+  private final ArrayDeque<Sighting.Persisting> pending = new ArrayDeque<>();
 
   /** What the disk held before a mutant made it forget; null otherwise. */
   private List<Record> remembered;
@@ -105,12 +105,18 @@ final class ReplicaProcess implements SimReplica, StopSwitch {
   Actions watch(Actions ports) {
     StartState found = assembly.found();
     if (found.kind() == StartState.Kind.LOST) {
-      machine.forgets();
+      machine.onLossNoticed();
     }
     if (machine.isCorrect()) {
+      // The checkers hold an old copy to the rules for lost votes.
+      StartState.Kind kind = machine.isOldCopy() ? StartState.Kind.LOST : found.kind();
       saw(
           new Sighting.Started(
-              id, found.with(remembered == null ? machine.disk().records() : remembered)));
+              id,
+              new StartState(
+                  kind,
+                  remembered == null ? machine.disk().records() : remembered,
+                  found.checkpoint())));
       saw(new Sighting.Clock(id, machine.wall()));
     }
     Checkpoint newest = found.checkpoint();
@@ -205,6 +211,10 @@ final class ReplicaProcess implements SimReplica, StopSwitch {
 
   int id() {
     return id;
+  }
+
+  boolean isCorrect() {
+    return machine.isCorrect();
   }
 
   boolean isAlive() {
@@ -314,8 +324,13 @@ final class ReplicaProcess implements SimReplica, StopSwitch {
   }
 
   void onPersisting(long ticket, Record record) {
-    tickets.add(ticket);
-    saw(new Sighting.Persisting(id, ticket, record));
+    pending.add(new Sighting.Persisting(id, ticket, record));
+    saw(pending.getLast());
+  }
+
+  /** Those that may not be in the file yet. */
+  List<Record> unconfirmed() {
+    return pending.stream().map(Sighting.Persisting::record).toList();
   }
 
   /** Before anything that a replica may do only with a durable record, or a proved state. */
@@ -326,8 +341,8 @@ final class ReplicaProcess implements SimReplica, StopSwitch {
 
   private void noteConfirmed() {
     long confirmed = 0;
-    while (!tickets.isEmpty() && assembly.isConfirmed(tickets.peek())) {
-      confirmed = tickets.poll();
+    while (!pending.isEmpty() && assembly.isConfirmed(pending.peek().ticket())) {
+      confirmed = pending.poll().ticket();
     }
     if (confirmed > 0) {
       saw(new Sighting.Persisted(id, confirmed));
@@ -369,7 +384,7 @@ final class ReplicaProcess implements SimReplica, StopSwitch {
       }
       saw(new Sighting.Held(id, status.openInstances(), most, status.pendingRequests()));
     }
-    if (machine.isAmnesiac() && !replica().status().isLearner()) {
+    if (machine.isAmnesiac() && !machine.isOldCopy() && !replica().status().isLearner()) {
       machine.recovered();
     }
   }

@@ -22,6 +22,9 @@ record ServiceSightings(World world, ReplicaProcess process, SimService service)
     Digest state = service.takeHashAfter(instance);
     if (isVerified) {
       process.saw(new Sighting.Executed(process.id(), instance, state));
+      if (process.isCorrect() && service.lastInstance() == instance) {
+        world.onServiceVersion(service.versionInForce());
+      }
       if (service.deadline() != Long.MAX_VALUE) {
         process.saw(
             new Sighting.DeadlineSet(service.deadline(), service.deadline() - service.time()));

@@ -245,7 +245,7 @@ final class SimEnvironment implements Environment, Device {
   }
 
   private boolean isInBackground() {
-    return current != null && !current.name().equals("log");
+    return current != null && !current.name().equals("log") && !current.name().equals("service");
   }
 
   private void call() throws IOException {

@@ -41,7 +41,8 @@ final class SimLinks implements Links {
 
   @Override
   public void send(int peer, Message.ReplicaMessage message) {
-    if (!environment.isAlive()) {
+    // What an old copy says before it has heard anybody is lost.
+    if (!environment.isAlive() || machine.isOldCopy()) {
       return;
     }
     process.beforeAction();

@@ -74,6 +74,9 @@ class SimService implements SingleExecutable, Recoverable, VersionedService {
   /** Of the present batch. */
   private View view;
 
+  /** The version under which it executed its last command. */
+  private int inForce = 1;
+
   SimService(World world, Machine machine, ReplicaProcess process) {
     this.world = world;
     this.machine = machine;
@@ -142,6 +145,7 @@ class SimService implements SingleExecutable, Recoverable, VersionedService {
   @Override
   public byte[] executeOrdered(byte[] command, MessageContext context) {
     note(context.serviceVersion());
+    inForce = context.serviceVersion();
     changeStore();
     KvOperation operation = KvOperation.decodeOrNull(new Bytes(command));
     if (operation == null) {
@@ -190,7 +194,7 @@ class SimService implements SingleExecutable, Recoverable, VersionedService {
 
   @Override
   public int oldestVersion() {
-    return 1;
+    return machine.oldestVersion();
   }
 
   @Override
@@ -258,6 +262,7 @@ class SimService implements SingleExecutable, Recoverable, VersionedService {
     ByteBuffer in = ByteBuffer.wrap(content.readAllBytes());
     long late = state.history;
     replace(new State());
+    inForce = 1;
     process.spend(1_000 * World.around(world.hardware(), world.config().network().install()));
     boolean fails =
         process.isListening()
@@ -302,6 +307,10 @@ class SimService implements SingleExecutable, Recoverable, VersionedService {
   /** Of the last batch, or -1 if it does not use the time. */
   long time() {
     return state.registers.getOrDefault(TIME, -1L);
+  }
+
+  int versionInForce() {
+    return inForce;
   }
 
   long lastInstance() {

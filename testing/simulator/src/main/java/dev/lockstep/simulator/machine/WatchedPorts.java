@@ -12,6 +12,7 @@ import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.Sighting;
+import dev.lockstep.simulator.Violation;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -228,5 +229,19 @@ record WatchedPorts(World world, Machine machine, ReplicaProcess process, Action
   @Override
   public void halt(String reason) {
     ports.halt(reason);
+  }
+
+  @Override
+  public void loseVotes() {
+    if (!machine.isOldCopy() && machine.isCorrect()) {
+      world.fail(new Violation("A1", "replica " + machine.id() + " doubts its sound data"));
+    }
+    ports.loseVotes();
+    machine.onLossNoticed();
+  }
+
+  @Override
+  public boolean canExecute(View state, View next) {
+    return ports.canExecute(state, next);
   }
 }

@@ -39,6 +39,8 @@ public final class World {
   private long now;
   private long happened;
   private boolean healed;
+  private boolean isWatched = true;
+  private int serviceVersion = 1;
   private boolean wantsLoad = true;
   private HandlingListener handlingListener;
   private final Baton baton = new Baton();
@@ -250,12 +252,26 @@ public final class World {
     wantsLoad = false;
   }
 
+  /** The highest version of the service that has been in force at a correct replica. */
+  int serviceVersion() {
+    return serviceVersion;
+  }
+
+  void onServiceVersion(int inForce) {
+    serviceVersion = Math.max(serviceVersion, inForce);
+  }
+
   // ---- those who watch
+
+  /** The run is over for the observers. */
+  public void stopWatching() {
+    isWatched = false;
+  }
 
   /** All observers see it, in their order. */
   public void saw(Sighting sighting) {
     try {
-      for (int i = 0; found == null && i < observers.size(); i++) {
+      for (int i = 0; isWatched && found == null && i < observers.size(); i++) {
         observers.get(i).saw(now, sighting);
       }
     } catch (Violation violation) {

@@ -36,6 +36,7 @@ public final class Mutants {
             ProgressMutants.all(),
             TimeMutants.all(),
             RecoveryMutants.all(),
+            HandoverMutants.all(),
             LeaseMutants.all(),
             ServiceMutants.all())
         .flatMap(List::stream)

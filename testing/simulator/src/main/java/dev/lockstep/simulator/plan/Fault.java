@@ -89,7 +89,19 @@ public enum Fault {
   /** The leader is cut off while it holds a lease, and clients go on reading from it. */
   STALE_LEADER("stale-leader"),
   /** Old records and pieces decay on all replicas, so that one good copy of each is left. */
-  DECAY("decay");
+  DECAY("decay"),
+  /**
+   * A replica starts from an old copy of its folder; it counts against f until it has recovered.
+   */
+  OLD_COPY("old-copy"),
+  /**
+   * A replica installs a state that one peer alone can confirm, and then the group needs its vote.
+   */
+  UNCONFIRMED("unconfirmed"),
+  /**
+   * A member is replaced while too few of the new view have the state, and then another one dies.
+   */
+  HANDOVER("handover");
 
   private final String label;
 
@@ -105,6 +117,11 @@ public enum Fault {
   /** Whether it strikes at changes of the group, and so does nothing in a run without them. */
   public boolean isAimedAtChanges() {
     return this == CHANGE_SPLIT || this == CHANGE_POWER || this == CHANGE_ABSENCE;
+  }
+
+  /** Whether it is a story that takes a whole run, and needs the managers. */
+  public boolean isPlot() {
+    return this == UNCONFIRMED || this == HANDOVER;
   }
 
   /** Returns null when there is no such fault. */

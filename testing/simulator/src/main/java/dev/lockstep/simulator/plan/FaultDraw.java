@@ -21,7 +21,14 @@ final class FaultDraw {
       EnumSet.of(Fault.ISOLATION, Fault.TRANSFER_CRASH, Fault.LEADERLESS);
 
   private static final Set<Fault> ONCE =
-      EnumSet.of(Fault.LOST_LOCK, Fault.ROLLING_RESTART, Fault.STRANDED, Fault.STALE_LEADER);
+      EnumSet.of(
+          Fault.LOST_LOCK,
+          Fault.ROLLING_RESTART,
+          Fault.STRANDED,
+          Fault.STALE_LEADER,
+          Fault.OLD_COPY,
+          Fault.UNCONFIRMED,
+          Fault.HANDOVER);
 
   /** Those that a run has for good; they count against f, and are drawn with the adversaries. */
   private static final Set<Fault> PERMANENT = EnumSet.of(Fault.WRONG_CLOCK, Fault.GONE);
@@ -51,12 +58,15 @@ final class FaultDraw {
       return restrictions.leases() ? 75 : 0;
     }
     if (fault == Fault.DECAY) {
-      return restrictions.store() ? 35 : 0;
+      return restrictions.store() ? 35 : 12;
     }
     if (fault == Fault.STRANDED) {
       return restrictions.adversary() == null && !restrictions.changes() ? 3 : 0;
     }
-    if (fault == Fault.ROLLING_RESTART) {
+    if (fault.isPlot()) {
+      return restrictions.changes() && restrictions.adversary() == null ? 5 : 0;
+    }
+    if (fault == Fault.ROLLING_RESTART || fault == Fault.OLD_COPY) {
       return 12;
     }
     if (fault.isAimedAtChanges()) {
@@ -225,6 +235,12 @@ final class FaultDraw {
         at = dice.nextLong(healAt / 2);
         until = at + healAt / 2;
       }
+      case OLD_COPY -> {
+        targets = one(dice, correct);
+        at = dice.nextLong(healAt / 2);
+        until = healAt - timeout;
+      }
+      case UNCONFIRMED, HANDOVER -> targets = everybody;
       case STRANDED -> {
         at = dice.nextLong(healAt / 8);
         amount = between(dice, 1, 2);

@@ -147,9 +147,10 @@ public record RunConfig(
 
   /** Draws a configuration. */
   public static RunConfig draw(long seed, Restrictions restrictions) {
-    return LeaseDraw.apply(
-        StoreDraw.apply(
-            QuietDraw.apply(StrandedDraw.apply(new RunConfigDraw(seed, restrictions).draw()))));
+    RunConfig usual = new RunConfigDraw(seed, restrictions).draw();
+    return PlotDraw.of(usual)
+        .orElseGet(
+            () -> LeaseDraw.apply(StoreDraw.apply(QuietDraw.apply(StrandedDraw.apply(usual)))));
   }
 
   /** Whether the service has a store with rolling checkpoints. */

@@ -4,6 +4,7 @@ import dev.lockstep.protocol.replica.ReplicaConfig.Budgets;
 import dev.lockstep.protocol.replica.ReplicaConfig.Checkpointing;
 import dev.lockstep.protocol.replica.ReplicaConfig.Timing;
 import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.View.Mode;
 import dev.lockstep.protocol.view.View.RequestAuthentication;
@@ -115,7 +116,8 @@ public final class RunConfigDraw {
     int joiners = 0;
     if (restrictions.changes()) {
       view =
-          view.managedBy(SimCrypto.MANAGERS).withRulesVersion(between(stream(seed, "rules"), 1, 2));
+          view.managedBy(SimCrypto.MANAGERS)
+              .withRulesVersion(between(stream(seed, "rules"), 1, RulesVersion.NEWEST));
       joiners = JOINERS;
     }
     SplittableRandom work = stream(seed, "workload");

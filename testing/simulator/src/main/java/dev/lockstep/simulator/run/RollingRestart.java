@@ -27,7 +27,7 @@ final class RollingRestart {
       ReplicaNode node = nodes.get(i);
       long at = event.at() + i * share;
       world.schedule(at, node::handOver);
-      world.schedule(at + share / 8, () -> node.kill(at + share / 2));
+      world.schedule(at + share / 8, () -> node.shutDown(at + share / 2));
       world.schedule(at + share / 2, node::restartIfDue);
     }
   }

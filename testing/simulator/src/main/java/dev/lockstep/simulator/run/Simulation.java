@@ -1,5 +1,6 @@
 package dev.lockstep.simulator.run;
 
+import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.replica.requests.RequestBudgets;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.Observer;
@@ -53,7 +54,11 @@ public final class Simulation {
   private final LostLocks lostLocks;
   private final StaleLeaders staleLeaders;
   private final List<ByzantineClient> liars = new ArrayList<>();
+  private final List<OldCopyFault> oldCopies = new ArrayList<>();
   private Violation violation;
+
+  /** Null in most runs. */
+  private Plot plot;
 
   /** Null if the group never changes. */
   private Changes changes;
@@ -84,8 +89,16 @@ public final class Simulation {
             (from, to, message) ->
                 changeFaults.onSend(from, to, message) == SimNetwork.Fate.PASS
                         && !staleLeaders.loses(from, to, message)
+                        && !isLostByPlot(from, to, message)
                     ? lostLocks.onSend(from, to, message)
                     : SimNetwork.Fate.DROP);
+  }
+
+  private boolean isLostByPlot(int from, int to, Message message) {
+    return plot != null
+        && !world.isHealed()
+        && Math.max(from, to) < world.replicas()
+        && plot.loses(from, to, message);
   }
 
   /** A run with the standard rules and all checkers. */
@@ -182,6 +195,8 @@ public final class Simulation {
             "STALL", "too many events without an end\n" + Aftermath.describe(cluster));
       }
       world.saw(new Sighting.Ended());
+      world.stopWatching();
+      HealthCheck.run(cluster, clients.get(0));
     } catch (Violation found) {
       violation = found;
       world.trace("world", "VIOLATION " + found.getMessage());
@@ -233,7 +248,7 @@ public final class Simulation {
       liars.add(client);
       client.start();
     }
-    if (config.joiners() > 0) {
+    if (config.joiners() > 0 && config.faults().stream().noneMatch(each -> each.fault().isPlot())) {
       changes = new Changes(cluster, liars, RunConfigDraw.stream(config.seed(), "changes"));
       changes.start();
     }
@@ -255,6 +270,14 @@ public final class Simulation {
       case LOST_LOCK -> world.schedule(event.at(), () -> lostLocks.arm(event));
       case STALE_LEADER -> world.schedule(event.at(), staleLeaders::strike);
       case STRANDED -> forTargets(event, node -> node.machine().failInstalls((int) event.amount()));
+      case OLD_COPY -> oldCopies.add(new OldCopyFault(cluster, event));
+      case UNCONFIRMED, HANDOVER -> {
+        plot =
+            event.fault() == Fault.HANDOVER
+                ? new HandoverPlot(cluster, event)
+                : new UnconfirmedPlot(cluster, event);
+        plot.start();
+      }
       case ROLLING_RESTART -> RollingRestart.plan(cluster, event);
       default -> {
         if (event.at() >= config.healAt()) {
@@ -422,6 +445,7 @@ public final class Simulation {
   private final class Heal implements EventQueue.Event {
     @Override
     public void happen() {
+      oldCopies.forEach(OldCopyFault::strike);
       cluster.heal();
       for (ClientNode client : clients) {
         client.healed();

@@ -3,6 +3,7 @@ package dev.lockstep.simulator.script;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.simulator.disk.Volume;
 import dev.lockstep.simulator.machine.Cluster;
 import dev.lockstep.simulator.machine.ReplicaNode;
 import dev.lockstep.simulator.machine.World;
@@ -63,6 +64,15 @@ public final class ScriptedReplica {
    */
   public void crashAndKeep(Predicate<Record> kept) {
     node.keepRecords(kept);
+  }
+
+  /** Copies its data folder. Returns what kills the process and puts the copy back. */
+  public Runnable copyFolder() {
+    Volume copy = node.machine().disk().snapshot();
+    return () -> {
+      node.kill(0);
+      node.machine().putBack(copy);
+    };
   }
 
   /** Its disk takes nothing for so long. */
@@ -139,7 +149,7 @@ public final class ScriptedReplica {
 
   /** What its disk holds. */
   public List<Record> records() {
-    return node.machine().disk().records();
+    return node.records();
   }
 
   public String describe() {

@@ -41,6 +41,7 @@ class DivergedReplicaTest {
         };
     SimCluster cluster =
         builder
+            .withPushes()
             .variant(Variant.standard().with(wrong))
             .ignoring("I24")
             .observer((now, sighting) -> found.add(sighting))

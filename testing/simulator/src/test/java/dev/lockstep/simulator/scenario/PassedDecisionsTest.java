@@ -99,7 +99,7 @@ class PassedDecisionsTest {
       calls.add(alice.submit(KvOperation.add(7, 1)));
     }
     cluster.runUntil(() -> cluster.replica(A).lastDelivered() == top, SECOND);
-    cluster.runFor(5_000);
+    cluster.runFor(20_000);
     assertThat(cluster.replica(B).lastDelivered()).isEqualTo(top - WINDOW + deliveredByB);
 
     followsRelease04 = true;

@@ -3,6 +3,7 @@ package dev.lockstep.protocol.replica.catchup;
 import dev.lockstep.protocol.replica.facts.Sources;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.view.PeerTable;
+import dev.lockstep.protocol.view.Quorums;
 import dev.lockstep.protocol.view.ViewHistory;
 import dev.lockstep.protocol.view.VoteSet;
 
@@ -93,8 +94,8 @@ final class Archives {
   }
 
   /** Those who have delivered the instance and dropped its decision. */
-  VoteSet droppedBy(long instance) {
-    VoteSet dropped = views.installing().none();
+  VoteSet droppedBy(Quorums among, long instance) {
+    VoteSet dropped = among.none();
     for (int i = 0; i < archives.size(); i++) {
       int id = archives.idAt(i);
       Archive archive = archives.at(i);

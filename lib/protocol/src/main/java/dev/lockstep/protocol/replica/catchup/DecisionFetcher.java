@@ -7,6 +7,7 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.Early;
+import dev.lockstep.protocol.replica.facts.Handover;
 import dev.lockstep.protocol.replica.facts.Peers;
 import dev.lockstep.protocol.replica.facts.Slot;
 import dev.lockstep.protocol.replica.facts.Sources;
@@ -20,6 +21,7 @@ import dev.lockstep.protocol.replica.requests.PooledRequest;
 import dev.lockstep.protocol.replica.requests.RequestPool;
 import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.view.Genesis;
+import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.ViewHistory;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -91,6 +93,7 @@ public final class DecisionFetcher implements DeliveryListener {
   private final Early early;
   private final RequestPool pool;
   private final Timeouts timeouts;
+  private final Handover handover;
   private final long fetchPeriodMicros;
   private final CatchUpPatience catchUp;
   private final Sources sources;
@@ -132,6 +135,7 @@ public final class DecisionFetcher implements DeliveryListener {
       Early early,
       RequestPool pool,
       Timeouts timeouts,
+      Handover handover,
       ProgressRule rule,
       long fetchPeriodMicros,
       long statusPeriodMicros) {
@@ -145,6 +149,7 @@ public final class DecisionFetcher implements DeliveryListener {
     this.early = early;
     this.pool = pool;
     this.timeouts = timeouts;
+    this.handover = handover;
     this.rule = rule;
     this.fetchPeriodMicros = fetchPeriodMicros;
     catchUp = new CatchUpPatience(clock, rule, statusPeriodMicros);
@@ -396,7 +401,11 @@ public final class DecisionFetcher implements DeliveryListener {
   }
 
   private boolean isDropped() {
-    return archives.droppedBy(log.last() + 1).hasOneCorrect();
+    if (archives.droppedBy(views.installing(), log.last() + 1).hasOneCorrect()) {
+      return true;
+    }
+    QuorumSystem former = handover.formerOrNull();
+    return former != null && archives.droppedBy(former, log.last() + 1).hasOneCorrect();
   }
 
   /** Whether all who are ahead say that the next decision is gone, but for those who are silent. */

@@ -73,6 +73,10 @@ public final class CheckpointServer {
         offers.add(new Message.Offer(each.instance, each.hash, each.manifest.bytes()));
       }
     }
+    Message.Offer hash = checkpoints.lateHashOrNull();
+    if (hash != null && hash.instance() <= views.lastInstanceOf(from)) {
+      offers.add(hash);
+    }
     out.send(from, new Message.Offers(offers, log.firstGivable(), log.last()));
   }
 

@@ -21,18 +21,20 @@ public final class StallCheckpoints {
   private final DecisionLog log;
   private final Peers peers;
   private final RequestPool pool;
+  private final BooleanSupplier hasOtherWork;
   private final BooleanSupplier isServiceAtLast;
   private final Runnable undoTentative;
   private final Checkpoints checkpoints;
   private final TransferRule rule;
   private final long periodMicros;
 
-  /** The last delivered instance while requests wait, or -1. */
+  /** The last delivered instance while the group waits, or -1. */
   private long stalledAt = -1;
 
   private long stalledSince;
 
   /**
+   * @param hasOtherWork see {@link TransferRule#isWaiting}
    * @param isServiceAtLast whether it has executed all that was delivered, and installs no state
    * @param undoTentative rolls back what the service has executed beyond that
    * @param periodMicros of STATUS
@@ -43,6 +45,7 @@ public final class StallCheckpoints {
       DecisionLog log,
       Peers peers,
       RequestPool pool,
+      BooleanSupplier hasOtherWork,
       BooleanSupplier isServiceAtLast,
       Runnable undoTentative,
       Checkpoints checkpoints,
@@ -53,6 +56,7 @@ public final class StallCheckpoints {
     this.log = log;
     this.peers = peers;
     this.pool = pool;
+    this.hasOtherWork = hasOtherWork;
     this.isServiceAtLast = isServiceAtLast;
     this.undoTentative = undoTentative;
     this.checkpoints = checkpoints;
@@ -62,7 +66,9 @@ public final class StallCheckpoints {
 
   /** A peer asks for offers, which it does in every period of its transfer. */
   public void onSought() {
-    if (pool.pendingCount() == 0 || peers.isLagging() || !views.certified().byzantine()) {
+    if (!rule.isWaiting(pool.pendingCount(), hasOtherWork.getAsBoolean())
+        || peers.isLagging()
+        || !views.certified().byzantine()) {
       stalledAt = -1;
     } else if (stalledAt != log.last()) {
       stalledAt = log.last();
@@ -73,6 +79,13 @@ public final class StallCheckpoints {
       // A host can give the state before a tentative batch only once, and may have done so.
       undoTentative.run();
       checkpoints.takeLate();
+    }
+  }
+
+  /** This replica's state is not verified, and a member claims a hash for its last instance. */
+  public void onClaimOfLast() {
+    if (isServiceAtLast.getAsBoolean() && !checkpoints.isTaking() && rule.hashesInStall()) {
+      checkpoints.hashLate();
     }
   }
 }

@@ -318,4 +318,9 @@ public final class RunAhead implements Execution {
   public void snapshot(long instance) {
     service.snapshot(instance);
   }
+
+  @Override
+  public boolean canExecute(View state, View next) {
+    return service.canExecute(state, next);
+  }
 }

@@ -69,6 +69,11 @@ public final class Voice {
   /** Whether reads wait besides for what others say of their votes (RULES 29). */
   private boolean readsWait;
 
+  /** The instances for which {@link #mayVote} has held lie in this range. */
+  private long firstVotable = Long.MAX_VALUE;
+
+  private long lastVotable;
+
   public Voice(
       Genesis genesis,
       DecisionLog log,
@@ -120,18 +125,29 @@ public final class Voice {
 
   /** Whether a vote for the instance may be cast in the regency now. */
   public boolean mayVote(long instance, long inRegency) {
-    return !halted
-        && inRegency == regency.installed()
-        && regency.isSynced()
-        && instance > regency.selection().prefix()
-        && !isLearner()
-        && !tentative
-        && instance > muteUntil
-        && log.last() >= silentUntil
-        && rule.isVoter(regency.viewAt(instance), regency.self())
-        && isAdmitted(regency.viewAt(instance))
-        && !regency.outrunsCertificate(instance)
-        && instance <= rule.horizon(log.last(), window);
+    boolean may =
+        !halted
+            && inRegency == regency.installed()
+            && regency.isSynced()
+            && instance > regency.selection().prefix()
+            && !isLearner()
+            && !tentative
+            && instance > muteUntil
+            && log.last() >= silentUntil
+            && rule.isVoter(regency.viewAt(instance), regency.self())
+            && isAdmitted(regency.viewAt(instance))
+            && !regency.outrunsCertificate(instance)
+            && instance <= rule.horizon(log.last(), window);
+    if (may) {
+      firstVotable = Math.min(firstVotable, instance);
+      lastVotable = Math.max(lastVotable, instance);
+    }
+    return may;
+  }
+
+  /** False if this process has certainly cast no vote on the instance. */
+  public boolean mayHaveVoted(long instance) {
+    return firstVotable <= instance && instance <= lastVotable;
   }
 
   private boolean isAdmitted(View view) {

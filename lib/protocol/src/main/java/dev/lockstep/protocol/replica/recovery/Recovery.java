@@ -105,6 +105,9 @@ public final class Recovery implements DeliveryListener {
   /** The incarnation that this replica claims; 0 before it knows which were taken. */
   private long ownClaim;
 
+  /** A peer has shown this claim of an earlier life, which others may not know. */
+  private long shownClaim;
+
   private long nextRequest = Long.MAX_VALUE;
 
   /**
@@ -171,6 +174,12 @@ public final class Recovery implements DeliveryListener {
     if (voice.isLearner() && !concluding && nextRequest == Long.MAX_VALUE) {
       startLearning();
     }
+  }
+
+  /** Its data is older than its word, and its claims have reached this one (RULES 60). */
+  public void onOldCopy(long claim) {
+    shownClaim = Math.max(shownClaim, claim);
+    startLearning();
   }
 
   public void startLearning() {
@@ -252,7 +261,7 @@ public final class Recovery implements DeliveryListener {
       }
     }
     if (ownClaim == 0 ? replied.isVoteQuorum() : highest > ownClaim) {
-      ownClaim = Math.max(highest, PER_VIEW * views.acting().id()) + 1;
+      ownClaim = Math.max(Math.max(highest, shownClaim), PER_VIEW * views.acting().id()) + 1;
       ask();
     } else if (ownClaim > 0) {
       maybeConclude();

@@ -65,6 +65,10 @@ public final class Adoption {
     storage.receive(checkpoint);
   }
 
+  boolean canExecute(View state, View next) {
+    return execution.canExecute(state, next);
+  }
+
   /** Storage holds all of it. */
   void install() {
     execution.install(checkpoint);

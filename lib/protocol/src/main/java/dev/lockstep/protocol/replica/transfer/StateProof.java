@@ -4,9 +4,11 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.CheckpointStorage;
 import dev.lockstep.protocol.replica.checkpoint.Checkpoints;
+import dev.lockstep.protocol.replica.facts.Handover;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.rules.TransferRule;
 import dev.lockstep.protocol.view.PeerTable;
+import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.ViewHistory;
 import dev.lockstep.protocol.view.VoteSet;
 import java.util.Map;
@@ -41,6 +43,7 @@ final class StateProof {
   private final Checkpoints checkpoints;
   private final CheckpointStorage storage;
   private final TransferRule rule;
+  private final Handover handover;
   private final PeerTable<Judged> judged;
 
   /** Hashes of this replica's own state since it took up that of others, by instance. */
@@ -57,7 +60,9 @@ final class StateProof {
       Candidates candidates,
       Checkpoints checkpoints,
       CheckpointStorage storage,
+      Handover handover,
       TransferRule rule) {
+    this.handover = handover;
     this.views = views;
     this.out = out;
     this.candidates = candidates;
@@ -121,16 +126,22 @@ final class StateProof {
 
   /** Whether one of those that agree must be correct. */
   boolean isProved() {
-    return rule.isTrusted(those(each -> each.agrees));
+    QuorumSystem former = handover.formerOrNull();
+    long end = views.certified().firstInstance();
+    return rule.isTrusted(those(rule.provers(views), each -> each.agrees))
+        || (former != null
+            && rule.isTrusted(those(former, each -> each.agrees && each.agreedAt < end)));
   }
 
   /** Whether one of those that differ must be correct. */
   boolean isRefuted() {
-    return those(each -> each.differs).hasOneCorrect();
+    QuorumSystem former = handover.formerOrNull();
+    return those(rule.provers(views), each -> each.differs).hasOneCorrect()
+        || (former != null && those(former, each -> each.differs).hasOneCorrect());
   }
 
-  private VoteSet those(Predicate<Judged> which) {
-    VoteSet set = rule.provers(views).none();
+  private VoteSet those(QuorumSystem among, Predicate<Judged> which) {
+    VoteSet set = among.none();
     for (int i = 0; i < judged.size(); i++) {
       if (which.test(judged.at(i))) {
         set.add(judged.idAt(i));
@@ -176,17 +187,25 @@ final class StateProof {
    * claims to have a checkpoint at every instance costs one.
    */
   boolean wantsHash(long instance) {
+    if (isClaimed(instance)) {
+      return true;
+    }
+    for (int peer : out.others()) {
+      if (!isJudged(peer) && checkpoints.isDue(peer) && takesTurn(peer, instance)) {
+        return instance > known();
+      }
+    }
+    return false;
+  }
+
+  /** Whether a member that has not been judged claims a hash for the instance. */
+  boolean isClaimed(long instance) {
     for (int i = 0; i < judged.size(); i++) {
       int peer = judged.idAt(i);
       if (!candidates.isLiar(peer)
           && !isJudged(peer)
           && candidates.claimOrNull(peer, instance) != null) {
         return true;
-      }
-    }
-    for (int peer : out.others()) {
-      if (!isJudged(peer) && checkpoints.isDue(peer) && takesTurn(peer, instance)) {
-        return instance > known();
       }
     }
     return false;

@@ -14,6 +14,7 @@ import dev.lockstep.protocol.replica.catchup.DecisionFetcher;
 import dev.lockstep.protocol.replica.checkpoint.Checkpoints;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.Distances;
+import dev.lockstep.protocol.replica.facts.Handover;
 import dev.lockstep.protocol.replica.facts.Peers;
 import dev.lockstep.protocol.replica.facts.Sources;
 import dev.lockstep.protocol.replica.facts.Voice;
@@ -136,7 +137,15 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
             patienceMicros,
             pieceBytes,
             new Fetched());
-    proof = new StateProof(views, out, candidates, checkpoints, storage, rule);
+    proof =
+        new StateProof(
+            views,
+            out,
+            candidates,
+            checkpoints,
+            storage,
+            new Handover(self, views, log, peers, voice, rule),
+            rule);
   }
 
   /** Nothing while the service changes its state, nor past a state whose hash is wanted. */
@@ -144,7 +153,30 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
   public boolean mayDeliver(long instance) {
     return !phases.is(Phase.INSTALLING)
         && !voice.isContradicted()
+        && canExecute(instance - 1, instance)
         && !(checkpoints.isTaking() && wantsHash(instance));
+  }
+
+  /**
+   * Whether the service's code can take the state after one instance through another (RULES 49).
+   */
+  private boolean canExecute(long state, long next) {
+    return !rule.skipsOtherVersions() || adoption.canExecute(views.at(state), views.at(next));
+  }
+
+  /** Whether the others are past a decision that this replica's code cannot execute. */
+  private boolean isBarred() {
+    return !canExecute(log.last(), log.last() + 1) && peers.highestHeard() > log.last();
+  }
+
+  /** Whether decisions cannot bring this replica up to the others. */
+  public boolean isOutOfReach() {
+    return decisions.isOutOfReach() || isBarred();
+  }
+
+  /** Whether a member claims a hash for the last instance, of which this replica has taken none. */
+  public boolean lacksHashOfLast() {
+    return phases.is(Phase.PROVING) && !proof.has(log.last()) && proof.isClaimed(log.last());
   }
 
   @Override
@@ -183,7 +215,8 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
       proof.begin();
       look("the decisions of others do not reach back");
     } else if (phases.is(Phase.PROVING)
-        && (decisions.isGone() && !checkpoints.isTaking() // its hash may yet prove the state
+        && ((decisions.isGone() || isBarred())
+                && !checkpoints.isTaking() // its hash may yet prove the state
             || decisions.isTrickling() && candidates.hasTrusted(peers.highestHeard()))) {
       giveUp("what comes after the state is gone, or comes too slowly");
     }
@@ -218,7 +251,7 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
     if (clock.now() < nextAsk) {
       return;
     }
-    if (phases.is(Phase.ASKING) && !voice.isTentative() && !decisions.isOutOfReach()) {
+    if (phases.is(Phase.ASKING) && !voice.isTentative() && !isOutOfReach()) {
       end("decisions come after all");
       return;
     }
@@ -276,7 +309,9 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
   @Override
   public void onDelivered() {
     boolean isOpen = !voice.isTentative() && (phases.isFetching() || phases.is(Phase.ASKING));
-    if (isOpen && (!isBehind() || candidate != null && candidate.instance() <= log.last())) {
+    if (isOpen
+        && !isBarred()
+        && (!isBehind() || candidate != null && candidate.instance() <= log.last())) {
       out.trace("transfer", "is overtaken");
       end("deliveries have overtaken it");
     }
@@ -315,7 +350,7 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
   private boolean isClaimOfUse(long instance) {
     return candidate != null
         && instance >= candidate.instance()
-        && (checkpoints.isTaking() || instance > log.last() || proof.has(instance));
+        && (checkpoints.isTaking() || instance >= log.last() || proof.has(instance));
   }
 
   private boolean hasEnoughOffers() {
@@ -376,6 +411,10 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
       if (!rule.mayAdopt(newest, views) || hasUncertifiedViewOfItsOwn()) {
         // Nobody is blamed: the certificate may be on its way.
         abandon("a view is not certified here");
+        return;
+      }
+      if (!canExecute(candidate.instance(), candidate.instance())) {
+        abandon("the service's code has dropped its version");
         return;
       }
       phases.moveTo(Phase.RECEIVING, "the protocol's state is whole");

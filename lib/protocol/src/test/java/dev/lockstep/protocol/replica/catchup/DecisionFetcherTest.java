@@ -11,9 +11,11 @@ import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.facts.Early;
+import dev.lockstep.protocol.replica.facts.Handover;
 import dev.lockstep.protocol.replica.facts.Slot;
 import dev.lockstep.protocol.replica.kernel.Timers;
 import dev.lockstep.protocol.rules.ProgressRule;
+import dev.lockstep.protocol.rules.TransferRule;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +37,7 @@ class DecisionFetcherTest {
           early,
           facts.pool,
           facts.timeouts,
+          new Handover(2, facts.views, facts.log, facts.peers, facts.voice, TransferRule.STANDARD),
           ProgressRule.STANDARD,
           FETCH,
           PartFixture.PERIOD);

@@ -50,6 +50,7 @@ class StallCheckpointsTest {
           facts.log,
           facts.peers,
           facts.pool,
+          () -> false,
           () -> isServiceAtLast,
           () -> undone++,
           checkpoints,

@@ -8,6 +8,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.checkpoint.Checkpoints;
+import dev.lockstep.protocol.replica.facts.Handover;
 import dev.lockstep.protocol.rules.TransferRule;
 import dev.lockstep.protocol.state.CheckpointSchedule;
 import dev.lockstep.protocol.view.Views;
@@ -49,6 +50,13 @@ class StateProofTest {
           parts.candidates,
           checkpoints,
           parts.facts,
+          new Handover(
+              2,
+              parts.facts.views,
+              parts.facts.log,
+              parts.facts.peers,
+              parts.facts.voice,
+              TransferRule.STANDARD),
           TransferRule.STANDARD);
 
   private void add(long instance, Digest hash) {

@@ -16,6 +16,7 @@ import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
 import dev.lockstep.protocol.replica.checkpoint.Checkpoints;
 import dev.lockstep.protocol.replica.checkpoint.ReplicatedState;
 import dev.lockstep.protocol.replica.facts.Early;
+import dev.lockstep.protocol.replica.facts.Handover;
 import dev.lockstep.protocol.replica.transfer.TransferStatus.Phase;
 import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.TransferRule;
@@ -95,6 +96,8 @@ class TransferTest {
               new Early(PartFixture.W, 4, facts.log),
               facts.pool,
               facts.timeouts,
+              new Handover(
+                  2, facts.views, facts.log, facts.peers, facts.voice, TransferRule.STANDARD),
               ProgressRule.STANDARD,
               50_000,
               PartFixture.PERIOD),

@@ -14,6 +14,7 @@ import dev.lockstep.simulator.adversary.follower.DelayedVotes;
 import dev.lockstep.simulator.adversary.follower.DoubleVote;
 import dev.lockstep.simulator.adversary.follower.FakeDecision;
 import dev.lockstep.simulator.adversary.follower.FalseEffects;
+import dev.lockstep.simulator.adversary.follower.FalseMemories;
 import dev.lockstep.simulator.adversary.follower.FalseMissing;
 import dev.lockstep.simulator.adversary.follower.FalsePushes;
 import dev.lockstep.simulator.adversary.follower.FalseReplies;
@@ -426,6 +427,11 @@ public final class Adversaries {
     add("crash-mute", "silent from some time on", Stage.DELIVERY, CrashMute::new);
     add(FalseEffects.NAME, "lies about what instances did", Stage.CONTENT, FalseEffects::new);
     add(FalseSignals.NAME, "seems to leave and return", Stage.CONTENT, FalseSignals::new);
+    add(
+        FalseMemories.NAME,
+        "shows replicas votes that they never cast",
+        Stage.CONTENT,
+        FalseMemories::new);
     Obstructers.register();
     add(
         FORGED_SEGMENTS,
