@@ -3,7 +3,6 @@ package dev.lockstep.storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -19,8 +18,6 @@ public final class DivergedData {
 
   private static final String PENDING = FOLDER + "pending";
   private static final String SERVICE = "service";
-  private static final Set<String> KEPT =
-      Set.of(DirectoryLock.NAME, "service.yaml", SERVICE, "lost+found");
 
   private DivergedData() {}
 
@@ -38,6 +35,7 @@ public final class DivergedData {
 
   /** Before anything in the directory is opened. A service's records of what it has signed stay. */
   public static void setAsideIfMarked(Path data) throws IOException {
+    RestoreRequest.carryOut(data);
     if (!isMarked(data)) {
       return;
     }
@@ -50,7 +48,11 @@ public final class DivergedData {
             Files.createDirectories(pending.resolve(SERVICE)),
             name -> name.endsWith("-signed"));
       }
-      move(data, pending, name -> KEPT.contains(name) || name.startsWith(FOLDER));
+      move(
+          data,
+          pending,
+          name ->
+              RestoreRequest.outlivesState(name) || name.equals(SERVICE) || name.equals(PENDING));
       int number = 1;
       while (Files.exists(data.resolve(FOLDER + number))) {
         number++;

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  * Copies the state of a group from the directory of one replica to another directory: the newest
  * checkpoint that is whole, the decisions behind it with their certificates and effect digests, the
  * chain of views, and the record of the service. The copy ends before a view that is not certified
- * yet. No vote, promise or incarnation is copied: those belong to one replica and one life. The
- * copy is a data directory of its own, checked by {@link LogVerifier} before this returns.
+ * yet. No vote, promise or incarnation enters its log: those belong to one replica and one life.
+ * The copy is a data directory of its own, checked by {@link LogVerifier} before this returns.
  *
  * <p>The source may be that of a running replica: it is only read, and nothing is asked of it.
  */
@@ -33,7 +33,10 @@ public final class StateCopy {
   private static final int ATTEMPTS = 5;
 
   /** The file in which the command line records which service wrote the data. */
-  private static final String SERVICE_RECORD = "service.yaml";
+  static final String SERVICE_RECORD = "service.yaml";
+
+  /** What a new ext4 volume holds. */
+  static final String LOST_AND_FOUND = "lost+found";
 
   /** Records that are written at a time. */
   private static final int BUNDLE = 256;
@@ -66,6 +69,8 @@ public final class StateCopy {
   private PieceFiles earlierOrNull;
   private long until = Long.MAX_VALUE;
   private long preferred;
+  private boolean keepsVotes;
+  private CarriedValues carried = CarriedValues.NONE;
 
   /** A file of a checkpoint that could not be used. */
   private Path damagedOrNull;
@@ -129,6 +134,18 @@ public final class StateCopy {
     return this;
   }
 
+  /** Also keeps the votes after the last decision, from which {@link CarriedValues} chooses. */
+  public StateCopy keepingVotes() {
+    keepsVotes = true;
+    return this;
+  }
+
+  /** Has the replica of a restore start with votes for these values. */
+  public StateCopy carrying(CarriedValues values) {
+    carried = values;
+    return this;
+  }
+
   /** Copies as much as can be read. The listener hears what {@link Incomplete} would have said. */
   public StateCopy allowingLoss(Consumer<String> listener) {
     onLossOrNull = listener;
@@ -183,12 +200,17 @@ public final class StateCopy {
       boolean made =
           name.equals(DirectoryLock.NAME)
               || name.equals(SERVICE_RECORD)
+              || isBesideState(name)
               || name.equals(LogHeader.NAME) && header != null;
       if (!made) {
         return false;
       }
     }
     return header == null || header.state() == LogHeader.State.CREATED;
+  }
+
+  private static boolean isBesideState(String name) {
+    return name.equals(LOST_AND_FOUND) || name.equals(RestoreRequest.UNFINISHED);
   }
 
   /** A directory of a replica that never started, and nothing else. */
@@ -206,9 +228,13 @@ public final class StateCopy {
 
   /** After the log was closed: nothing of a copy that failed is left, and it can be tried again. */
   private void undo(Path target, int replica) throws IOException {
-    try (Stream<Path> files = Files.walk(target).skip(1)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
+    for (String name : Disk.SYSTEM.list(target)) {
+      if (!isBesideState(name)) {
+        try (Stream<Path> files = Files.walk(target.resolve(name))) {
+          for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+            Files.delete(file);
+          }
+        }
       }
     }
     ReplicaLog.create(target, configuration, replica);
@@ -220,7 +246,7 @@ public final class StateCopy {
     // The lock of the log guards the checkpoints too. Whose is another process's is not touched.
     Writer log = new Writer(target, replica);
     try {
-      Result made = fill(target, log);
+      Result made = fill(target, replica, log);
       log.close();
       return made;
     } catch (IOException | RuntimeException e) {
@@ -243,7 +269,7 @@ public final class StateCopy {
     Files.delete(target);
   }
 
-  private Result fill(Path target, Writer log) throws IOException {
+  private Result fill(Path target, int replica, Writer log) throws IOException {
     CheckpointStore from = new CheckpointStore(Disk.SYSTEM, source, cluster);
     CheckpointStore to = CheckpointStore.open(target, cluster);
     // First, because it takes long and a running replica truncates its log meanwhile.
@@ -272,8 +298,12 @@ public final class StateCopy {
       log.problem = null;
       reader.read(log); // a running replica may have been starting a segment
     }
+    carried.votesOf(replica, views).forEach(log::append);
     log.finish();
     requireWhole(log, published, from);
+    if (keepsVotes) {
+      log.votes.write(target, log.next);
+    }
     if (log.next == 1) {
       throw new LogException.Empty(
           source + " holds neither an intact checkpoint nor a log that starts at instance 1");
@@ -368,6 +398,7 @@ public final class StateCopy {
   private final class Writer implements LogReader.Visitor, AutoCloseable {
     private final ReplicaLog log;
     private final List<Throwable> failures = new ArrayList<>();
+    private final UndecidedVotes votes = new UndecidedVotes(views.first().window());
     private long next;
     private long ticket;
     private int unwritten;
@@ -406,6 +437,7 @@ public final class StateCopy {
     @Override
     public void onEntry(LogReader.Entry entry) throws IOException {
       if (!(entry.record() instanceof Record.Decided decided)) {
+        votes.onRecord(entry.record(), next);
         return;
       }
       long instance = decided.batch().instance();

@@ -8,8 +8,10 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.message.Statements;
+import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,5 +64,28 @@ public record Vouchers(long instance, SortedMap<Integer, Bytes> signatures) {
         .filter(each -> views.verifier().replica(each.getKey(), statement, each.getValue()))
         .map(Map.Entry::getKey)
         .toList();
+  }
+
+  /** Those of the signers that are members of the view. */
+  public static List<Integer> membersAmong(Collection<Integer> signers, View view) {
+    return signers.stream().filter(view::contains).toList();
+  }
+
+  /**
+   * Whether one of the signers is correct by the word of this view. For a backup it must be the
+   * view of its last instance: a forger chooses its checkpoint, and with it that checkpoint's view.
+   */
+  public static boolean suffice(Collection<Integer> signers, View view) {
+    return membersAmong(signers, view).size() > view.faults();
+  }
+
+  /**
+   * Deletes a replica's vouchers if too few of their signers are members now, so that it collects
+   * new ones when it is asked.
+   */
+  public static void dropIfOutdated(Path data, View newest) throws IOException {
+    if (read(data).filter(old -> !suffice(old.signatures.keySet(), newest)).isPresent()) {
+      Disk.SYSTEM.delete(data.resolve(FILE));
+    }
   }
 }
