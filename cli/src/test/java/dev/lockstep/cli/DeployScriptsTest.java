@@ -64,6 +64,22 @@ class DeployScriptsTest extends GroupTest {
   }
 
   @Test
+  void prepareReplicaKeepsTheGenerationOfARestore() throws Exception {
+    group.init("--replicas 1");
+    group.moveToMachine(0, "volume");
+    ClusterDirectory volume = ClusterDirectory.open(group.path("volume"));
+    String restored =
+        Files.readString(volume.with(volume.cluster().restoredAfter(7)).clusterFile());
+
+    assertThat(prepare().waitFor()).as(output()).isZero();
+    assertThat(volume.clusterFile()).hasContent(restored);
+
+    Files.writeString(group.path("g/cluster.yaml"), restored + "# published\n");
+    assertThat(prepare().waitFor()).as(output()).isZero();
+    assertThat(volume.clusterFile()).content().contains("# published");
+  }
+
+  @Test
   void prepareReplicaWorksAtItsFirstRunAndLeavesNoManagerKey() throws Exception {
     Files.createDirectory(group.path("volume"));
     Process first = prepare();
