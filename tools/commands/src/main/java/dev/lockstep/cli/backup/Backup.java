@@ -12,6 +12,7 @@ import dev.lockstep.protocol.port.Divergence;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
 import dev.lockstep.protocol.view.Domains;
+import dev.lockstep.storage.CarriedValues;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.LogReader;
@@ -23,7 +24,12 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -179,6 +185,38 @@ public record Backup(
     return Instant.ofEpochSecond(TimeUnit.MICROSECONDS.toSeconds(micros.get()));
   }
 
+  /** Whether it says itself that it may have lacked writes when it was made. */
+  boolean isStale() {
+    return !manifest.flatMap(BackupManifest::isRecent).orElse(true);
+  }
+
+  /** Audits the backups of several replicas of one generation. The furthest comes first. */
+  static List<Backup> openSurvivors(Path first, List<Path> others) throws IOException {
+    List<Backup> all = new ArrayList<>(List.of(open(first)));
+    Set<Integer> replicas = new HashSet<>(Set.of(all.get(0).log().header().replica()));
+    for (Path each : others) {
+      Backup other = open(each);
+      if (!other.cluster.configurationDigest().equals(all.get(0).cluster.configurationDigest())) {
+        throw new IOException(each + " is a backup of another group or generation than " + first);
+      } else if (!replicas.add(other.log().header().replica())) {
+        throw new IOException(each + " is a second backup of the same replica; leave one out");
+      }
+      all.add(other);
+    }
+    all.sort(Comparator.comparingLong(Backup::instance).reversed());
+    return all;
+  }
+
+  /** Chooses among its undecided votes and those of survivors that reach no further. */
+  CarriedValues carried(List<Backup> others) throws IOException {
+    return CarriedValues.choose(
+        state(), instance, others.stream().map(Backup::state).toList(), views);
+  }
+
+  Path state() {
+    return path.resolve(STATE);
+  }
+
   LogReader log() {
     return new LogReader(path.resolve(STATE), cluster.view().codecLimits());
   }
@@ -200,6 +238,14 @@ public record Backup(
             ("%s holds the state after instance %d. An earlier release made it without a list of its files,"
                     + " so it cannot be checked whether its end is missing.")
                 .formatted(path, instance));
+  }
+
+  /** Prints a warning if it was not recent. */
+  void warnIfStale(PrintWriter out) {
+    if (isStale()) {
+      out.println(
+          "WARNING: it was not known to be recent when it was made. Its replica was stopped, behind or without a quorum.");
+    }
   }
 
   /** Prints a warning if the replica of a backup had diverged. */

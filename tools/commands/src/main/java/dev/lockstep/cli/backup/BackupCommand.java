@@ -1,5 +1,6 @@
 package dev.lockstep.cli.backup;
 
+import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.Json;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.options.BuildVersion;
@@ -8,12 +9,17 @@ import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.port.Divergence;
 import dev.lockstep.storage.DivergenceMarks;
+import dev.lockstep.storage.LastBackup;
+import dev.lockstep.storage.Recency;
 import dev.lockstep.storage.StateCopy;
 import dev.lockstep.storage.Vouchers;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,8 +33,9 @@ import picocli.CommandLine.Spec;
     description = {
       "Back up the group's state from one replica's folder. The replica may be running.",
       "The backup holds the newest checkpoint, the decisions after it and the"
-          + " chain of views, but no keys or votes. All certificates and the chain of"
-          + " decisions are verified. A running replica first has f+1 members sign its checkpoint; otherwise nobody vouches for the backup. 'lockstep log verify OUT' checks a backup at any time."
+          + " chain of views, but no keys. All certificates and the chain of"
+          + " decisions are verified. A running replica first has f+1 members sign its checkpoint; otherwise nobody vouches for the backup. 'lockstep log verify OUT' checks a backup at any time.",
+      "A backup is recent if it reaches the instance at which the group was when it began. Otherwise the command warns. That includes a group that is stopped or has lost its quorum."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -56,6 +63,11 @@ public final class BackupCommand implements Callable<Integer> {
           "Do not ask the members for signatures. They need a new checkpoint, behind which 'restore --until' cannot go.")
   private boolean skipsVouchers;
 
+  @Option(
+      names = "--require-recent",
+      description = "Fail, and keep an earlier backup in OUT, unless the new one is recent.")
+  private boolean requiresRecent;
+
   @Option(names = "--json", description = "Print one JSON object.")
   private boolean json;
 
@@ -73,13 +85,17 @@ public final class BackupCommand implements Callable<Integer> {
     Divergence found = DivergenceMarks.read(data);
     StateCopy.Result made;
     Provenance provenance;
+    Recency recency;
+    Instant time;
+    Instant began = Instant.now();
     ProvenViews views = LogCommand.views(replica);
     try (BackupFolder out = new BackupFolder(target);
         VoucherRequest request = new VoucherRequest(data)) {
       Path work = out.begin(cluster);
       out.requireNoWorse(found, source);
+      recency = GroupPosition.ask(source);
       if (!skipsVouchers && source.checkpoint() > 0) {
-        request.send(spec.commandLine().getErr());
+        request.send(views.newest(), spec.commandLine().getErr());
       }
       Optional<Vouchers> vouchers = Vouchers.read(data);
       StateCopy copy =
@@ -89,21 +105,32 @@ public final class BackupCommand implements Callable<Integer> {
       vouchers
           .filter(any -> request.isGranted())
           .ifPresent(each -> copy.preferring(each.instance()));
+      if (!recency.isKnown()) {
+        copy.keepingVotes();
+      }
       if (allowsLoss) {
-        copy.allowingLoss(
-            loss -> spec.commandLine().getErr().printf("WARNING: %s.%n", loss).flush());
+        copy.allowingLoss(this::warn);
       }
       made = copy.backUpTo(work.resolve(Backup.STATE), replica.settings().id());
+      boolean isRecent = recency.isReachedBy(made.lastDecision());
+      if (requiresRecent && !isRecent) {
+        throw new CommandFailure("no backup was made, because " + staleness(recency, made));
+      }
       if (vouchers.isPresent() && vouchers.get().instance() == made.checkpoint()) {
         vouchers.get().write(work.resolve(Backup.STATE));
       }
-      provenance = Provenance.of(work, views);
+      provenance = Provenance.of(work, made.lastDecision(), views);
       provenance = provenance.isVouched() ? provenance : Provenance.nobody(request.reason());
+      Backup copied =
+          new Backup(
+              work, cluster, views, made.lastDecision(), made.checkpoint(), Optional.empty());
+      provenance = provenance.with(copied.carried(List.of()));
+      time = copied.orderedTime();
       Backup.copyServiceFiles(work, replica, data, work);
       found = found.and(DivergenceMarks.read(data)); // it may have diverged during the copy
       out.requireNoWorse(found, source);
       DivergenceMarks.write(work.resolve(Backup.STATE), found);
-      BackupManifest.write(work, replica.clusterFile(), made.lastDecision());
+      BackupManifest.write(work, replica.clusterFile(), made.lastDecision(), isRecent);
       out.commit(made.lastDecision());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -120,11 +147,44 @@ public final class BackupCommand implements Callable<Integer> {
               found.first())
           .flush();
     }
-    report(made, provenance, found);
+    if (recency.isReachedBy(made.lastDecision())) {
+      note(data, began);
+    } else {
+      warn("this backup may lack acknowledged writes: " + staleness(recency, made));
+    }
+    report(made, provenance, found, recency, time);
     return 0;
   }
 
-  private void report(StateCopy.Result made, Provenance provenance, Divergence found) {
+  private static String staleness(Recency recency, StateCopy.Result made) {
+    return recency.isKnown()
+        ? "the replica has only instance %d, and the group is at %d"
+            .formatted(made.lastDecision(), recency.groupInstance().getAsLong())
+        : "the replica is stopped, does not answer or has no quorum, so it is not known how far the group is";
+  }
+
+  private void note(Path data, Instant began) {
+    try {
+      LastBackup.write(data, began);
+    } catch (IOException e) {
+      warn(
+          "%s cannot be written, so the replica's metrics do not show this backup"
+              .formatted(data.resolve(LastBackup.FILE)));
+    }
+  }
+
+  private void warn(String clause) {
+    spec.commandLine().getErr().printf("WARNING: %s.%n", clause).flush();
+  }
+
+  private void report(
+      StateCopy.Result made,
+      Provenance provenance,
+      Divergence found,
+      Recency recency,
+      Instant time) {
+    boolean isRecent = recency.isReachedBy(made.lastDecision());
+    OptionalLong behind = recency.behind(made.lastDecision());
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       Json.print(
@@ -139,11 +199,17 @@ public final class BackupCommand implements Callable<Integer> {
               "signatures",
               made.signatures(),
               "vouched",
-              provenance.isVouched(),
+              provenance.passes(isRecent),
               "vouchedBy",
               provenance.members(),
               "divergedAt",
-              found.first()));
+              found.first(),
+              "stateTime",
+              time.toString(),
+              "recent",
+              isRecent,
+              "behind",
+              behind.isPresent() ? behind.getAsLong() : null));
     } else {
       print(out, made, "Copied to " + target);
     }

@@ -5,9 +5,11 @@ import dev.lockstep.cli.cluster.ChosenService;
 import dev.lockstep.cli.cluster.CodeTrial;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.HistoryReplay;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.storage.Vouchers;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -49,10 +51,11 @@ final class BackupComparison {
       boolean isOlder = backup.checkpoint() < other.checkpoint();
       requireEqual(isOlder ? backup : other, isOlder ? other : backup);
     }
-    int needed = backup.views().at(backup.instance()).faults() + 1;
-    return replicas.size() < needed
+    View view = backup.views().at(backup.instance());
+    return !Vouchers.suffice(replicas, view)
         ? Provenance.nobody(
-            "the backups of replicas " + replicas + " agree, but it takes " + needed)
+            "the backups of replicas %s agree, but it takes %d members of view %d"
+                .formatted(replicas, view.faults() + 1, view.id()))
         : new Provenance(
             true,
             List.copyOf(replicas),

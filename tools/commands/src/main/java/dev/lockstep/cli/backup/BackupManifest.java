@@ -25,9 +25,11 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The file {@value #FILE} of a backup, which names its last instance and the SHA-256 of each file.
+ *
+ * @param isRecent whether it had reached the group when it was made; earlier releases do not say
  */
 @NullMarked
-record BackupManifest(long instance, String made) {
+record BackupManifest(long instance, String made, Optional<Boolean> isRecent) {
   static final String FILE = "backup.yaml";
 
   /** Version 1 has no other key, and the oldest backups have no such file. */
@@ -40,14 +42,15 @@ record BackupManifest(long instance, String made) {
       "# This copy belongs to a backup whose backup.yaml lists its files.\n";
 
   /** Completes a backup whose other files are written, and makes all of it durable. */
-  static void write(Path backup, Path clusterFile, long instance) throws IOException {
+  static void write(Path backup, Path clusterFile, long instance, boolean isRecent)
+      throws IOException {
     DurableFile.write(
         backup.resolve("cluster.yaml"), MARK + Files.readString(clusterFile).replace("\uFEFF", ""));
     StringBuilder text =
         new StringBuilder("# A backup of a Lockstep group, for 'lockstep restore'.\n");
     text.append(
-        "version: %d\nmade: \"%s\"\nfiles:\n"
-            .formatted(VERSION, Instant.now().truncatedTo(ChronoUnit.SECONDS)));
+        "version: %d\nmade: \"%s\"\nrecent: %b\nfiles:\n"
+            .formatted(VERSION, Instant.now().truncatedTo(ChronoUnit.SECONDS), isRecent));
     try (Stream<Path> all = Files.walk(backup)) {
       for (Path file : all.filter(Files::isRegularFile).sorted().toList()) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -90,7 +93,9 @@ record BackupManifest(long instance, String made) {
     }
     return Optional.of(
         new BackupManifest(
-            top.path("instance").asLong(), Text.printable(top.path("made").asText())));
+            top.path("instance").asLong(),
+            Text.printable(top.path("made").asText()),
+            Optional.ofNullable(top.get("recent")).map(JsonNode::asBoolean)));
   }
 
   static IOException incomplete(Path backup, String reason) {

@@ -42,7 +42,7 @@ public final class BackupState {
 
   /** A sentence on who stands for it, by the keys that the backup itself names. */
   public String provenance() throws IOException {
-    return Provenance.of(backup.path(), backup.views()).sentence();
+    return Provenance.of(backup.path(), backup.instance(), backup.views()).sentence();
   }
 
   /** Executes it in a temporary folder, and gives the service's host to the reader. */

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -322,10 +323,13 @@ public final class LogCommand implements Callable<Integer> {
   private int verifyBackup() {
     Backup backup;
     Provenance provenance;
+    Instant time;
     Divergence found;
     try {
       backup = Backup.open(folder);
-      provenance = Provenance.of(folder, backup.views());
+      provenance =
+          Provenance.of(folder, backup.instance(), backup.views()).with(backup.carried(List.of()));
+      time = backup.orderedTime();
       found = DivergenceMarks.read(folder.resolve(Backup.STATE));
     } catch (IOException e) {
       throw new CommandFailure(e.getMessage());
@@ -341,14 +345,19 @@ public final class LogCommand implements Callable<Integer> {
               "knownComplete",
               backup.manifest().isPresent(),
               "vouched",
-              provenance.isVouched(),
+              provenance.passes(!backup.isStale()),
               "vouchedBy",
               provenance.members(),
               "divergedAt",
-              found.first()));
+              found.first(),
+              "stateTime",
+              time.toString(),
+              "recent",
+              backup.manifest().flatMap(BackupManifest::isRecent).orElse(null)));
     } else {
       out.println(backup.describe());
       out.println(provenance.sentence());
+      backup.warnIfStale(out);
       Backup.warnOf(found, out);
     }
     out.flush();

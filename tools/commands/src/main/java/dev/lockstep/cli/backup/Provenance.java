@@ -5,6 +5,8 @@ import dev.lockstep.config.ViewProofs;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.view.Domains;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.storage.CarriedValues;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.Vouchers;
@@ -43,11 +45,11 @@ record Provenance(boolean isVouched, List<Integer> members, String sentence) {
     if (claimed.equals(known)) {
       views.extend(trusted.views().chain());
     }
-    return of(backup.path(), views.extend(backup.views().chain()));
+    return of(backup.path(), backup.instance(), views.extend(backup.views().chain()));
   }
 
-  /** The decisions in the backup must be verified with the same keys. */
-  static Provenance of(Path backup, ProvenViews views) throws IOException {
+  /** The decisions in the backup, up to the last one, must be verified with the same keys. */
+  static Provenance of(Path backup, long last, ProvenViews views) throws IOException {
     Path state = backup.resolve(Backup.STATE);
     try (CheckpointReader checkpoint =
         CheckpointStore.readNewest(state, views.domains().founding())) {
@@ -68,14 +70,52 @@ record Provenance(boolean isVouched, List<Integer> members, String sentence) {
               .filter(each -> each.instance() == instance)
               .map(each -> each.signers(hash, views))
               .orElse(List.of());
-      if (members.size() <= views.at(instance).faults()) {
+      if (!Vouchers.suffice(members, views.at(instance))) {
         throw new IOException(
             "the checkpoint at instance "
                 + instance
                 + " is not the one that the members have signed; use a backup of another replica");
       }
+      View view = views.at(last);
+      if (!Vouchers.suffice(members, view)) {
+        return nobody(
+            "its checkpoint is signed by %s, and it takes %d members of view %d"
+                .formatted(members, view.faults() + 1, view.id()));
+      }
+      members = Vouchers.membersAmong(members, view);
       return new Provenance(true, members, "Members " + members + " vouch for its checkpoint.");
     }
+  }
+
+  /**
+   * The key {@code vouched}, on which scripts rely. Old signatures still prove a checkpoint to a
+   * restore, but must not let the backup of a dead replica pass.
+   */
+  boolean passes(boolean isRecent) {
+    return isVouched && (isRecent || members.isEmpty());
+  }
+
+  /** The same for a restore that orders these values too. */
+  Provenance with(CarriedValues carried) {
+    return !isVouched || carried.unproven().isEmpty()
+        ? this
+        : new Provenance(
+            false,
+            List.of(),
+            "WARNING: nobody vouches for the requests of instances %s, for which too few of the given backups have voted. A faulty replica could have made them up. %s"
+                .formatted(carried.unproven(), sentence));
+  }
+
+  /** A backup can end wherever its forger likes, for example before the group had other members. */
+  Optional<String> doubt(View last, View newest) {
+    boolean isSameGroup =
+        newest.faults() <= last.faults()
+            && last.members().stream().allMatch(each -> newest.contains(each.replica()));
+    return !isVouched || isSameGroup || Vouchers.suffice(members, newest)
+        ? Optional.empty()
+        : Optional.of(
+            "WARNING: the backup ends in view %d, and rests on the keys of that view. View %d has other members, or tolerates more faults. Use it only if you trust where it was kept."
+                .formatted(last.id(), newest.id()));
   }
 
   static Provenance nobody(String reason) {

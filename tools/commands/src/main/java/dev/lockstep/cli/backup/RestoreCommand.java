@@ -3,7 +3,6 @@ package dev.lockstep.cli.backup;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.GroupExtension;
-import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.cluster.Loss;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.ExitCodes;
@@ -15,14 +14,14 @@ import dev.lockstep.config.Durability;
 import dev.lockstep.config.KeptKey;
 import dev.lockstep.config.Owner;
 import dev.lockstep.config.ReleaseMark;
-import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ServiceRecord;
-import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
+import dev.lockstep.storage.CarriedValues;
 import dev.lockstep.storage.DivergenceMarks;
+import dev.lockstep.storage.RestoreRequest;
 import dev.lockstep.storage.StateCopy;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -54,7 +53,7 @@ import picocli.CommandLine.Spec;
           + " client, and restore there with the --join option that this command prints. The backup's certificates and vouchers are verified with the keys in DIR.",
       "The group continues with the members, managers, limits and revocations of the newest view in"
           + " DIR/views, also when the backup is older than that view.",
-      "Data folders must be new or absent: move old ones away first, and keep them."
+      "Data folders must be new or absent, unless --set-aside is given. If the command is interrupted, run it again. Until then, a replica that lacks the restored state does not start."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -74,8 +73,28 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--forget-later-decisions",
-      description = "Perform the restore. Without this option the command is a dry run.")
+      description =
+          "Perform the restore. Without this option the command is a dry run that exits with 2.")
   private boolean confirmed;
+
+  @Option(
+      names = "--dry-run",
+      description = "Check everything, change nothing, and exit with 0 if the restore can begin.")
+  private boolean isDryRun;
+
+  @Option(
+      names = "--set-aside",
+      description =
+          "Restore replicas that still have data. It is kept in their data folders, as before-restore-N.")
+  private boolean setsAside;
+
+  @Option(
+      names = "--survivors",
+      paramLabel = "BACKUP",
+      split = ",",
+      description =
+          "After a lost quorum: the backups of the other surviving replicas. The furthest backup gives the state, and the writes that any has voted for are kept too. Give it on every machine.")
+  private List<Path> survivors = new ArrayList<>();
 
   @Option(
       names = "--until",
@@ -121,25 +140,32 @@ public final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
-    Backup saved = Backup.open(backup);
+    List<Backup> given = Backup.openSurvivors(backup, survivors);
+    Backup saved = given.get(0);
     ClusterDirectory target = ClusterDirectory.open(directory);
     if (joinCode != null && newGeneration) {
       throw new IOException("--join cannot be combined with --new-generation");
+    } else if (until != null && !survivors.isEmpty()) {
+      throw new IOException("--until cannot be combined with --survivors");
     }
     Backup kept = until == null ? saved : saved.until(until);
-    RestorePlan plan = new RestorePlan(kept, target, changes, joinCode);
-    List<Integer> lost = changes.leaving();
+    CarriedValues carried =
+        until == null ? saved.carried(given.subList(1, given.size())) : CarriedValues.NONE;
+    RestorePlan plan = new RestorePlan(kept, carried, target, changes, joinCode);
+    boolean begins = joinCode == null && !plan.resumes();
+    List<Integer> lost = plan.resumes() ? List.of() : changes.leaving();
     View today = plan.today();
-    List<ReplicaDirectory> here = replicasHere(target, today);
+    List<RestoreTarget> here = replicasHere(target, today);
+    checkData(out, here, plan);
     List<KeptKey> bare = KeptKey.find(target, today, lost);
-    if (here.isEmpty() && bare.isEmpty() && lost.isEmpty()) {
+    if (!plan.resumes() && here.isEmpty() && bare.isEmpty() && lost.isEmpty()) {
       throw new IOException(
           directory
               + " holds no folder of replicas "
               + today.everybody().map(View.Member::replica).toList()
               + "; put them there, or use --replace for those that are lost with their keys");
     }
-    if (joinCode == null
+    if (begins
         && !newGeneration
         && plan.couldJoin()
         && here.size() + bare.size() + lost.size() < today.everybody().count()) {
@@ -148,21 +174,26 @@ public final class RestoreCommand implements Callable<Integer> {
               + " already names a restore of this backup. To join it, add the --join option"
               + " that its first machine printed; to begin another one, add --new-generation");
     }
-    plan.requireNothingUndone();
+    if (!plan.resumes()) {
+      plan.requireNothingUndone();
+    }
     GroupExtension extension = Applications.extensionOf(target);
     if (!lost.isEmpty() || !bare.isEmpty()) {
       extension.checkJoin();
     }
-    if (joinCode == null && plan.group().rulesVersion() == RulesVersion.FIRST) {
+    if (begins && plan.group().rulesVersion() == RulesVersion.FIRST) {
       warnOrRefuse(out, extension);
     }
     Provenance provenance = provenance(kept, target, out);
-    if (joinCode == null) {
+    if (begins) {
       requireNoLoss(out, extension, kept, plan.group());
     }
     out.println(saved.describe());
+    saved.warnIfStale(out);
     sayOrigin(out, kept, provenance);
-    Backup.warnOf(DivergenceMarks.read(backup.resolve(Backup.STATE)), out);
+    provenance.doubt(kept.views().at(kept.instance()), today).ifPresent(out::println);
+    sayCarried(out, kept, carried);
+    Backup.warnOf(DivergenceMarks.read(saved.state()), out);
     if (kept.instance() < saved.instance()) {
       out.printf(
           "WARNING: --until discards its instances %d to %d.%n", until + 1, saved.instance());
@@ -171,7 +202,7 @@ public final class RestoreCommand implements Callable<Integer> {
         "The restore cannot know what was decided after that. The newest view known here is %d:"
             + " any later change of members, managers or revocations is undone.%n",
         today.id());
-    if (joinCode == null && !plan.unknownReplicas().isEmpty()) {
+    if (begins && !plan.unknownReplicas().isEmpty()) {
       out.printf(
           "Replicas %s of cluster.yaml are in no view that is known here, and are left out. If they"
               + " belong to the group, the file 'views' here is out of date.%n",
@@ -186,47 +217,106 @@ public final class RestoreCommand implements Callable<Integer> {
           "The service's counters go back too, such as the versions of keys and SQL sequences. Programs must drop those that they got after the backup.");
     }
     extension.restoreWarnings().forEach(each -> out.println("WARNING: " + each));
-    if (!confirmed) {
+    if (isDryRun || !confirmed) {
       out.printf(
           "Would give replicas %s%s the state in %s, in a group of %s%s. Everything"
-              + " decided after it would be discarded, including acknowledged writes. Add"
-              + " --forget-later-decisions to restore.%n",
-          Stream.concat(
-                  here.stream().map(each -> each.settings().id()), bare.stream().map(KeptKey::id))
+              + " decided after it would be discarded, including acknowledged writes. %s"
+              + " to restore.%n",
+          Stream.concat(here.stream().map(RestoreTarget::id), bare.stream().map(KeptKey::id))
               .sorted()
               .toList(),
           lost.isEmpty() ? "" : " and the successors in this folder",
-          backup,
+          saved.path(),
           describe(plan.group()),
-          lost.isEmpty() ? "" : ", with successors for " + lost);
+          lost.isEmpty() ? "" : ", with successors for " + lost,
+          isDryRun
+              ? "Give --forget-later-decisions without --dry-run"
+              : "Add --forget-later-decisions");
       sayManagers(out, plan.group().managers().needed(), plan.plannedManagers());
       out.flush();
-      return ExitCodes.BAD_INPUT;
+      return isDryRun ? 0 : ExitCodes.BAD_INPUT;
     }
-    // First: what follows is for a group that forgets, and signs under another name.
-    target = plan.begin(here.isEmpty() ? Durability.DURABLE : here.get(0).settings().durability());
+    target = restore(out, plan, here, bare, kept, carried);
+    if (provenance.with(carried).isVouched()) {
+      VouchedRestore.record(target);
+    }
+    sayWhatIsLeft(out, plan, target);
+    out.flush();
+    plan.end();
+    return 0;
+  }
+
+  private ClusterDirectory restore(
+      PrintWriter out,
+      RestorePlan plan,
+      List<RestoreTarget> before,
+      List<KeptKey> bare,
+      Backup kept,
+      CarriedValues carried)
+      throws IOException {
+    // What follows is for a group that forgets, and signs under another name.
+    ClusterDirectory target =
+        plan.begin(
+            before.isEmpty() ? Durability.DURABLE : before.get(0).replica().settings().durability(),
+            before);
     for (KeptKey each : bare) {
       target = each.rebuild(target);
       out.printf(
           "Rebuilt %s from its signing key. It has a new TLS key, so every machine and client needs this cluster.yaml, also those that are restored already.%n",
           each.folder());
     }
-    here = replicasHere(target, target.view());
-    for (ReplicaDirectory replica : here) {
-      if (target.view().rulesVersion() > RulesVersion.FIRST) {
-        ReleaseMark.addTo(replica.path(), target.view().rulesVersion());
+    List<RestoreTarget> here = replicasHere(target, target.view());
+    List<RestoreTarget> lacking = new ArrayList<>();
+    for (RestoreTarget replica : here) {
+      if (plan.resumes() && replica.isRestored()) {
+        out.printf("Replica %d is restored already.%n", replica.id());
+        plan.finish(replica.replica().path());
+      } else {
+        replica.announce();
+        lacking.add(replica);
       }
-      restore(out, replica, kept);
     }
-    for (ReplicaDirectory replica : here) {
-      plan.finish(replica.path());
+    for (RestoreTarget replica : lacking) {
+      if (target.view().rulesVersion() > RulesVersion.FIRST) {
+        ReleaseMark.addTo(replica.replica().path(), target.view().rulesVersion());
+      }
+      StateCopy.Result made = replica.restore(kept, carried, spec.commandLine().getErr());
+      plan.finish(replica.replica().path());
+      BackupCommand.print(out, made, "Restored replica " + replica.id());
     }
-    if (provenance.isVouched()) {
-      VouchedRestore.record(target);
+    return target;
+  }
+
+  /** A job that restores at every boot relies on the refusal, so it stays the default. */
+  private void checkData(PrintWriter out, List<RestoreTarget> here, RestorePlan plan)
+      throws IOException {
+    if (plan.resumes()) {
+      out.println("The same restore was interrupted here, and goes on where it stopped.");
+      return;
     }
-    sayWhatIsLeft(out, plan, target);
-    out.flush();
-    return 0;
+    for (RestoreTarget replica : here) {
+      if (replica.hasData() && !setsAside) {
+        throw new IOException(
+            "%s holds data of replica %d; add --set-aside, or move it away first, and keep it"
+                .formatted(replica.data(), replica.id()));
+      } else if (replica.hasData()) {
+        out.printf(
+            "The present data of replica %d goes to %sN.%n",
+            replica.id(), replica.data().resolve(RestoreRequest.OLD_DATA));
+      }
+    }
+  }
+
+  private static void sayCarried(PrintWriter out, Backup kept, CarriedValues carried) {
+    if (!carried.values().isEmpty()) {
+      out.printf(
+          "The survivors have voted up to instance %d. The restored group orders those requests first, because they may have been acknowledged; --until %d leaves them out.%n",
+          kept.instance() + carried.values().size(), kept.instance());
+    }
+    if (!carried.unproven().isEmpty()) {
+      out.println(
+          "WARNING: too few of the given backups have those votes to rule out that a faulty replica made them up. --survivors adds the backups of other replicas.");
+    }
   }
 
   private Provenance provenance(Backup kept, ClusterDirectory target, PrintWriter out)
@@ -249,7 +339,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 ? ""
                 : " --compare-with checks it against the backups of other replicas."));
     out.printf("By the group's clock, the state is that of %s.%n", kept.orderedTime());
-    ServiceRecord.read(backup.resolve(Backup.STATE))
+    ServiceRecord.read(kept.state())
         .filter(named -> !named.classpath().isEmpty())
         .ifPresent(
             named ->
@@ -296,66 +386,17 @@ public final class RestoreCommand implements Callable<Integer> {
     managers.forEach(line -> out.println("  " + line));
   }
 
-  /** The replicas of the view whose folders are here; all must be stopped and without data. */
-  private List<ReplicaDirectory> replicasHere(ClusterDirectory target, View view)
-      throws IOException {
-    List<ReplicaDirectory> here = new ArrayList<>();
+  /** The replicas of the view whose folders are here; all must be stopped. */
+  private List<RestoreTarget> replicasHere(ClusterDirectory target, View view) throws IOException {
+    List<RestoreTarget> here = new ArrayList<>();
     for (int id : view.everybody().map(View.Member::replica).toList()) {
-      if (changes.leaving().contains(id)
-          || !Files.isDirectory(target.replica(id))
-          || KeptKey.isIn(target.replica(id))) {
-        continue;
+      if (!changes.leaving().contains(id)
+          && Files.isDirectory(target.replica(id))
+          && !KeptKey.isIn(target.replica(id))) {
+        here.add(RestoreTarget.open(target.replica(id)));
       }
-      ReplicaDirectory replica = ReplicaDirectory.open(target.replica(id));
-      LocalReplica local = new LocalReplica(replica);
-      if (local.process().isPresent()
-          || local.isInUse()
-          || AdminClient.statusOfAnyCopy(replica).statusOrNull() != null) {
-        throw new IOException(
-            "replica " + id + " is running; stop all replicas of the group first");
-      }
-      if (!StateCopy.isUnused(data(replica))) {
-        throw new IOException(
-            data(replica) + " holds data of replica " + id + "; move it away first, and keep it");
-      }
-      here.add(replica);
     }
     return here;
-  }
-
-  private static Path data(ReplicaDirectory replica) throws IOException {
-    return replica
-        .settings()
-        .data()
-        .orElseThrow(() -> new IOException(replica.path() + " keeps nothing on disk"));
-  }
-
-  private void restore(PrintWriter out, ReplicaDirectory replica, Backup kept) throws IOException {
-    Path data = data(replica);
-    if (!Files.exists(data)) {
-      ClusterDirectory.createPrivate(data);
-    }
-    int id = replica.settings().id();
-    StateCopy.Result made =
-        new StateCopy(
-                backup.resolve(Backup.STATE),
-                replica.cluster().storageDigest(),
-                LogCommand.views(replica))
-            .reporting(new CopyProgress(spec.commandLine().getErr()))
-            .until(kept.instance())
-            .to(data, id);
-    if (made.checkpoint() != kept.checkpoint() || made.lastDecision() != kept.instance()) {
-      throw new IOException(
-          "the keys in "
-              + directory
-              + " do not confirm all of "
-              + backup
-              + "; move "
-              + data
-              + " away, and restore another backup");
-    }
-    Backup.copyServiceFiles(backup, replica, backup, data);
-    BackupCommand.print(out, made, "Restored replica " + id);
   }
 
   private static String describe(ViewChange view) {
@@ -368,6 +409,13 @@ public final class RestoreCommand implements Callable<Integer> {
         + ", under rules version "
         + view.rulesVersion()
         + (view.serviceVersion() > 1 ? " and service version " + view.serviceVersion() : "");
+  }
+
+  /** A resumed restore has lost the view before it, but successors get the highest ids. */
+  private boolean isSuccessor(int id, RestorePlan plan, View view) {
+    return plan.resumes()
+        ? view.everybody().filter(each -> each.replica() >= id).count() <= changes.leaving().size()
+        : plan.today().anyOrNull(id) == null;
   }
 
   private void sayWhatIsLeft(PrintWriter out, RestorePlan plan, ClusterDirectory target) {
@@ -390,7 +438,7 @@ public final class RestoreCommand implements Callable<Integer> {
     for (ClusterConfig.Member member : target.group()) {
       if (!Files.isDirectory(target.replica(member.id()))) {
         elsewhere.add(member.id());
-      } else if (joinCode == null && plan.today().anyOrNull(member.id()) == null) {
+      } else if (joinCode == null && isSuccessor(member.id(), plan, view)) {
         if (Files.exists(Owner.folder(target.path(), member.id()))) {
           out.printf(
               "%s is the manager key of the owner of replica %d.%n",
@@ -409,7 +457,10 @@ public final class RestoreCommand implements Callable<Integer> {
       out.printf(
           "Replicas %s are elsewhere: put this cluster.yaml there, and restore this same backup"
               + " with --forget-later-decisions --join %s, before any replica is started.%n",
-          elsewhere, plan.joinCode() + (until == null ? "" : " --until " + until));
+          elsewhere,
+          plan.joinCode()
+              + (until == null ? "" : " --until " + until)
+              + (survivors.isEmpty() ? "" : " and the same --survivors"));
     }
   }
 }

@@ -2,8 +2,11 @@ package dev.lockstep.cli.backup;
 
 import dev.lockstep.cli.options.StoreKind;
 import dev.lockstep.cli.view.ViewSetManagersCommand;
+import dev.lockstep.protocol.bytes.Digest;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +72,14 @@ final class RestoreOptions {
   /** The replicas that get a successor in either way. */
   List<Integer> leaving() {
     return Stream.concat(lost.keySet().stream(), successors.keySet().stream()).toList();
+  }
+
+  /** Equal for the same command line. */
+  Digest digest() {
+    return Digest.hash(
+        Arrays.asList(lost, successors, managers, needed, revoked, upgradesRules, store)
+            .toString()
+            .getBytes(StandardCharsets.UTF_8));
   }
 
   boolean changeAnything() {

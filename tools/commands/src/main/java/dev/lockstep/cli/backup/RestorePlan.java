@@ -8,9 +8,11 @@ import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.Generations;
 import dev.lockstep.config.KnownViews;
+import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.config.ViewProofs;
+import dev.lockstep.crypto.DurableMove;
 import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
@@ -20,6 +22,8 @@ import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import dev.lockstep.services.Services;
+import dev.lockstep.storage.CarriedValues;
+import dev.lockstep.storage.StateCopy;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -27,6 +31,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -45,7 +50,14 @@ final class RestorePlan {
   private final RestoreOptions options;
   private final ProvenViews known;
   private final RestoredGroup group;
+  private final CarriedValues carried;
+  private final UnfinishedRestore unfinished;
+
+  /** Names what was asked for, so that an interrupted restore is finished only by the same. */
+  private final Digest command;
+
   private final boolean joins;
+  private final boolean resumes;
   private ClusterDirectory target;
 
   /**
@@ -54,13 +66,27 @@ final class RestorePlan {
    * @param joinCode to join the restore that {@code cluster.yaml} names; null to begin a generation
    */
   RestorePlan(
-      Backup backup, ClusterDirectory target, RestoreOptions options, @Nullable String joinCode)
+      Backup backup,
+      CarriedValues carried,
+      ClusterDirectory target,
+      RestoreOptions given,
+      @Nullable String joinCode)
       throws IOException {
     this.backup = backup;
     this.target = target;
-    this.options = options;
+    this.carried = carried;
     joins = joinCode != null;
     ClusterConfig cluster = target.cluster();
+    unfinished = new UnfinishedRestore(target.path());
+    command =
+        new Encoder()
+            .i64(backup.checkpoint())
+            .digest(carried.digest())
+            .digest(given.digest())
+            .flag(joins)
+            .hash();
+    resumes = followsBackup() && unfinished.isOf(cluster, command) && !hasLostRestoredData();
+    options = resumes ? new RestoreOptions() : given; // cluster.yaml has their effect
     ClusterConfig saved = backup.cluster();
     if (!ReservedParameters.withStoreOnDisk(cluster, isOnDisk(saved))
         .withRestored(saved.restored())
@@ -93,6 +119,12 @@ final class RestorePlan {
     }
     group = new RestoredGroup(target, known, options);
     checkStore();
+    int most = group.group().limits().batchRequests();
+    if (carried.values().stream().anyMatch(each -> each.batch().references().size() > most)) {
+      throw new IOException(
+          "the group has lowered its limits below the undecided batches in %s; leave them out with --until %d"
+              .formatted(backup.path(), backup.instance()));
+    }
   }
 
   private static boolean isOnDisk(ClusterConfig cluster) {
@@ -154,6 +186,19 @@ final class RestorePlan {
             .noneMatch(each -> Files.exists(target.replica(each.id()).resolve(DONE + last().id())));
   }
 
+  /** Such a replica may have voted in this generation, so it must not get a fresh log of it. */
+  private boolean hasLostRestoredData() throws IOException {
+    for (Path folder : target.replicas()) {
+      if (Files.exists(folder.resolve(DONE + last().id()))) {
+        Optional<Path> data = ReplicaDirectory.openWithoutKeys(folder).settings().data();
+        if (data.isEmpty() || StateCopy.isUnused(data.get())) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   private void requireJoinable(String code) throws IOException {
     if (options.changeAnything()) {
       throw new IOException(
@@ -163,12 +208,12 @@ final class RestorePlan {
       throw new IOException(
           target.clusterFile()
               + " names no restore with that code; copy it from the machine that printed the code"
-              + (movesToDisk() ? ", and use the very same backup" : ""));
+              + (movesToDisk() ? ", and use the very same backup" : ", and use the same backups"));
     } else if (!followsBackup()) {
       throw new IOException(
           "%s was restored to instance %d, and %s holds instance %d: use the same backup on all machines, with the same --until"
               .formatted(target.path(), last().after(), backup.path(), backup.instance()));
-    } else if (!couldJoin()) {
+    } else if (!resumes && !couldJoin()) {
       throw new IOException(
           "that restore is over here, and joining it again would give two histories one name; leave --join out to begin another one");
     }
@@ -177,6 +222,9 @@ final class RestorePlan {
   /** Shows that the operator has just begun this restore. An old command line has another code. */
   String joinCode() {
     Encoder code = new Encoder().label("LOCKSTEP-RESTORE-CODE").digest(last().id());
+    if (!carried.values().isEmpty()) {
+      code.digest(carried.digest());
+    }
     // The segments of all replicas are equal only if they move the same checkpoint into their
     // stores.
     Digest hash = (movesToDisk() ? code.i64(backup.checkpoint()) : code).hash();
@@ -222,6 +270,11 @@ final class RestorePlan {
     return restored.get(restored.size() - 1);
   }
 
+  /** Whether this finishes what the same command began. */
+  boolean resumes() {
+    return resumes;
+  }
+
   /** The newest view that is known here. */
   View today() {
     return known.newest();
@@ -251,12 +304,17 @@ final class RestorePlan {
    * Writes the generation to {@code cluster.yaml} and its chain to {@code views}.
    *
    * @param durability of the successors that are made here
+   * @param here are kept from starting, once nothing can refuse the restore any more
    * @return the cluster folder as it is then
    */
-  ClusterDirectory begin(Durability durability) throws IOException {
-    if (!joins) {
+  ClusterDirectory begin(Durability durability, List<RestoreTarget> here) throws IOException {
+    if (joins && !resumes) {
+      unfinished.begin(target.cluster());
+      record(target.cluster(), here);
+    } else if (!resumes) {
       Digest id = Generations.newId(target.cluster().domains().now());
-      target = group.makeSuccessors(target, durability);
+      ClusterConfig next =
+          group.makeSuccessors(target, unfinished.begin(target.cluster()), durability);
       // After a switch, only the restore's own view tells replicas under which rules it happened.
       boolean same =
           !options.changeAnything()
@@ -266,14 +324,21 @@ final class RestorePlan {
               && today().rulesVersion() == target.cluster().view().rulesVersion();
       List<Domains.Restored> all = new ArrayList<>(backup.cluster().restored());
       all.add(new Domains.Restored(backup.instance(), id, same ? null : group.view(backup)));
-      target =
-          target.with(
-              ReservedParameters.withStoreOnDisk(target.cluster(), continuesOnDisk())
-                  .withRestored(all));
+      next = ReservedParameters.withStoreOnDisk(next, continuesOnDisk()).withRestored(all);
+      record(next, here);
+      target.with(next);
     }
+    unfinished.releaseSuccessors();
     target = ClusterDirectory.open(target.path());
     target.views().replace(ViewProofs.of(target.cluster()).extend(backup.views().chain()).chain());
     return target;
+  }
+
+  private void record(ClusterConfig generation, List<RestoreTarget> here) throws IOException {
+    unfinished.record(generation, command);
+    for (RestoreTarget replica : here) {
+      replica.announce();
+    }
   }
 
   /** Notes that a replica has this restore, so that it cannot join it again. */
@@ -284,5 +349,11 @@ final class RestorePlan {
       }
     }
     Files.createFile(replica.resolve(DONE + last().id()));
+    DurableMove.syncFolder(replica);
+  }
+
+  /** From now on, the same command begins another restore. */
+  void end() throws IOException {
+    unfinished.end();
   }
 }

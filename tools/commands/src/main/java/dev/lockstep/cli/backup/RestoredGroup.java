@@ -18,6 +18,7 @@ import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -161,10 +162,14 @@ final class RestoredGroup {
     return lines;
   }
 
-  /** Adds the successors to {@code cluster.yaml}, with folders for those that are made here. */
-  ClusterDirectory makeSuccessors(ClusterDirectory before, Durability durability)
+  /**
+   * Returns the configuration with the successors.
+   *
+   * @param folder gets the folders of those that are made here
+   */
+  ClusterConfig makeSuccessors(ClusterDirectory before, Path folder, Durability durability)
       throws IOException {
-    ClusterDirectory target = new ClusterDirectory(before.path(), cluster, before.views());
+    ClusterDirectory target = new ClusterDirectory(folder, cluster, before.views());
     for (Map.Entry<Integer, Owner> each : successors.entrySet()) {
       replace(each.getKey(), each.getValue().replica());
     }
@@ -181,6 +186,12 @@ final class RestoredGroup {
               .mapToInt(other -> other.peerPort() + PORTS_PER_REPLICA)
               .max()
               .orElse(FIRST_PORT);
+      for (Path taken : List.of(before.replica(id), Owner.folder(before.path(), id))) {
+        if (Files.exists(taken)) {
+          throw new IOException(
+              taken + " exists already and keys are never overwritten; move it away");
+        }
+      }
       try {
         target = target.addReplica(id, host, port, durability, ReplicaLog::create);
       } catch (IllegalArgumentException e) {
@@ -194,7 +205,7 @@ final class RestoredGroup {
       replace(old, target.cluster().member(id));
     }
     group = options.managers.isEmpty() ? Owner.withManagers(today, group, ownerKeys) : group;
-    return target;
+    return target.cluster();
   }
 
   private void replace(int old, ClusterConfig.Member successor) {

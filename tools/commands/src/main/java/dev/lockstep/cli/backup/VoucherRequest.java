@@ -1,10 +1,12 @@
 package dev.lockstep.cli.backup;
 
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.report.ProgressLines;
 import dev.lockstep.storage.BackupRequest;
 import dev.lockstep.storage.BackupRequest.Answer;
 import dev.lockstep.storage.BackupRequest.Stage;
 import dev.lockstep.storage.ReplicaLog;
+import dev.lockstep.storage.Vouchers;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -35,9 +37,9 @@ final class VoucherRequest implements Closeable {
    *
    * @throws IOException if the members say that this replica's state is wrong
    */
-  void send(PrintWriter progress) throws IOException, InterruptedException {
+  void send(View newest, PrintWriter progress) throws IOException, InterruptedException {
     try {
-      answer = await(progress);
+      answer = await(newest, progress);
     } catch (NoSuchFileException e) {
       answer =
           new Answer(Stage.UNVOUCHED, "the replica is starting, or runs release 0.4 or earlier");
@@ -50,11 +52,12 @@ final class VoucherRequest implements Closeable {
     }
   }
 
-  private Answer await(PrintWriter progress) throws IOException, InterruptedException {
+  private Answer await(View newest, PrintWriter progress) throws IOException, InterruptedException {
     ProgressLines lines = new ProgressLines(progress, Duration.ofSeconds(5));
     long began = System.nanoTime();
     while (ReplicaLog.isInUse(data)) {
       if (request == null) {
+        Vouchers.dropIfOutdated(data, newest);
         request = BackupRequest.make(data);
       }
       Answer latest = request.answer();
@@ -79,7 +82,7 @@ final class VoucherRequest implements Closeable {
   /** Why a backup that was made after this request has no vouchers. */
   String reason() {
     return isGranted()
-        ? "the signed checkpoint was damaged or replaced before it was copied; try again"
+        ? "the signed checkpoint was damaged or replaced, or the members changed, before it was copied; try again"
         : answer.reason();
   }
 
