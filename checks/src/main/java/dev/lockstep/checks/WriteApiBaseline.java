@@ -50,8 +50,7 @@ public final class WriteApiBaseline {
     List<String> packages = Files.readAllLines(Path.of(args[1]));
     Deque<String> pending = new ArrayDeque<>(read(Path.of(args[2])).keySet());
     for (ClassFile type : classes.values()) {
-      if (isPublic(type, classes)
-          && packages.stream().anyMatch(name -> isIn(name, type.getName()))) {
+      if (isPublic(type, classes) && isListed(type.getName(), packages)) {
         pending.add(type.getName());
       }
     }
@@ -70,6 +69,12 @@ public final class WriteApiBaseline {
             .filter(name -> !api.containsKey(name))
             .toList();
     write(api, leftOut, Path.of(args[2]));
+  }
+
+  /** A line that begins with "!" names a type that is public only for another module. */
+  private static boolean isListed(String type, List<String> lines) {
+    return lines.stream().anyMatch(line -> isIn(line, type))
+        && lines.stream().noneMatch(line -> isIn(line, "!" + type));
   }
 
   private static boolean isIn(String packageOrType, String type) {

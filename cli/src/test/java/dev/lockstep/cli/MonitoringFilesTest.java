@@ -48,7 +48,6 @@ class MonitoringFilesTest {
             .matcher(Files.readString(ALERTS) + String.join("\n", dashboardQueries()))
             .results()
             .map(MatchResult::group)
-            .filter(series -> !series.equals("lockstep_backup_age_seconds")) // needs a backup
             .toList();
     assertThat(used)
         .hasSizeGreaterThan(20)

@@ -8,9 +8,12 @@ import dev.lockstep.storage.DecisionSource;
 import dev.lockstep.storage.DivergedData;
 import dev.lockstep.storage.Environment;
 import dev.lockstep.storage.LogListener;
+import dev.lockstep.storage.RestoreRequest;
+import dev.lockstep.storage.RestoredLog;
 import dev.lockstep.storage.rolling.RollingStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
@@ -25,13 +28,19 @@ final class ReplicaStorage {
   static void prepare(ReplicaSettings settings) {
     try {
       if (settings.data().isPresent()) {
-        DivergedData.setAsideIfMarked(settings.data().get());
+        carryOutRequests(settings.data().get());
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
+  private static void carryOutRequests(Path data) throws IOException {
+    RestoreRequest.carryOut(data);
+    DivergedData.setAsideIfMarked(data);
+  }
+
+  /** Without a source of repairs, the log is opened for an offline replay. */
   static VoteLog log(
       ReplicaSetup given,
       Environment environment,
@@ -43,7 +52,14 @@ final class ReplicaStorage {
     if (given.data().isEmpty()) {
       return VoteLog.forgetful(given.isFirstStart() ? StartState.Kind.FRESH : StartState.Kind.LOST);
     }
-    DivergedData.setAsideIfMarked(given.data().get());
+    carryOutRequests(given.data().get());
+    if (repairs != null) {
+      RestoredLog.requireWhole(
+          given.data().get(),
+          given.self(),
+          given.log().configuration(),
+          given.proofs().extend(given.givenViews()));
+    }
     LogListener listener =
         new LogListener() {
           @Override

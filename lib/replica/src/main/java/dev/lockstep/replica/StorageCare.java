@@ -13,7 +13,9 @@ import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.DamagedLog;
 import dev.lockstep.storage.DecisionSource;
 import dev.lockstep.storage.Environment;
+import dev.lockstep.storage.LastBackup;
 import dev.lockstep.storage.TaskQueue;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -181,6 +183,11 @@ final class StorageCare implements PeerRepairs.Connection {
     }
     Path data = given.data().orElseThrow();
     BackupRequest.accept(data);
+    Gauge.builder("lockstep.backup.age", () -> secondsSinceBackup(data))
+        .baseUnit("seconds")
+        .description(
+            "Time since the last recent backup of this replica began; NaN if there was none")
+        .register(registry);
     damage.review();
     List<Scrubber.Check> checks =
         new ArrayList<>(
@@ -209,6 +216,12 @@ final class StorageCare implements PeerRepairs.Connection {
           renewal.look(needsRenewal(on));
           backups.look();
         });
+  }
+
+  private double secondsSinceBackup(Path data) {
+    return LastBackup.read(data)
+        .map(began -> (environment.wallMicros() / 1000 - began.toEpochMilli()) / 1e3)
+        .orElse(Double.NaN);
   }
 
   private long stateBytes(Opened on) {

@@ -75,7 +75,10 @@ final class Vouching {
   Answer run(long newestCheckpoint) {
     try {
       if (newestCheckpoint == 0
-          || Vouchers.read(data).filter(old -> old.instance() == newestCheckpoint).isPresent()) {
+          || Vouchers.read(data)
+              .filter(old -> old.instance() == newestCheckpoint)
+              .filter(old -> Vouchers.suffice(old.signatures().keySet(), core.protocol().view()))
+              .isPresent()) {
         return new Answer(Stage.VOUCHED, "");
       }
       Optional<Answer> answer =

@@ -35,7 +35,7 @@ public final class DivergedData {
 
   /** Before anything in the directory is opened. A service's records of what it has signed stay. */
   public static void setAsideIfMarked(Path data) throws IOException {
-    RestoreRequest.carryOut(data);
+
     if (!isMarked(data)) {
       return;
     }

@@ -76,7 +76,7 @@ final class LogRecovery {
               directory
                   + " was begun by release 0.1, and cluster.yaml is not that release's file: it"
                   + " must have no limits.client-in-flight, managers or restored. After a restore,"
-                  + " move this folder away and restore the backup here too");
+                  + " restore the backup here too, with --set-aside");
         }
         throw new LogException(
             directory
@@ -84,8 +84,8 @@ final class LogRecovery {
                 + found.configuration()
                 + ", and cluster.yaml is "
                 + config.configuration()
-                + " now. If the group was restored, move this folder away and restore the backup"
-                + " here too. Otherwise that file was edited or belongs to another cluster; put back the"
+                + " now. If the group was restored, restore the backup here too, with"
+                + " --set-aside. Otherwise that file was edited or belongs to another cluster; put back the"
                 + " original cluster.yaml, because replaying the log under another"
                 + " configuration could make replicas diverge");
       }

@@ -70,6 +70,7 @@ public final class StateCopy {
   private long until = Long.MAX_VALUE;
   private long preferred;
   private boolean keepsVotes;
+  private Environment environment = Environment.SYSTEM;
   private CarriedValues carried = CarriedValues.NONE;
 
   /** A file of a checkpoint that could not be used. */
@@ -102,6 +103,12 @@ public final class StateCopy {
     this.views = views;
     cluster = views.domains().founding();
     limits = views.first().codecLimits();
+  }
+
+  /** Runs the copy's log on these threads and clocks. */
+  public StateCopy in(Environment other) {
+    environment = other;
+    return this;
   }
 
   /** Reports the progress of the copy. */
@@ -377,7 +384,8 @@ public final class StateCopy {
   }
 
   private void copy(CheckpointReader from, CheckpointStore to) throws IOException {
-    try (CheckpointWriter writer = to.begin(from.manifest().instance());
+    try (CheckpointWriter writer =
+            to.withPieceSize(from.manifest().pieceSize()).begin(from.manifest().instance());
         InputStream content = from.content()) {
       if (from.isShared()) {
         // The last piece is copied, because it may be a short one.
@@ -429,7 +437,7 @@ public final class StateCopy {
       log =
           ReplicaLog.open(
               target,
-              LogConfig.of(cluster, configuration, replica, LogMode.MEMORY, limits),
+              LogConfig.of(cluster, configuration, replica, LogMode.MEMORY, limits).in(environment),
               listener);
       log.start();
     }

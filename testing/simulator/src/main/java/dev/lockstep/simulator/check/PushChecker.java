@@ -62,8 +62,10 @@ public final class PushChecker implements Observer {
       return;
     }
     length++;
-    int position = 0;
+    int bundled = 0;
     for (Delivery.Command command : delivery.commands()) {
+      int position = command.index() + bundled;
+      bundled += command.request().commands() - 1;
       for (byte[] encoded : Bundle.commands(command.request())) {
         execute(new Bytes(encoded), position++);
       }

@@ -1,6 +1,8 @@
 package dev.lockstep.simulator.machine;
 
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.simulator.disk.Device;
@@ -41,7 +43,7 @@ public final class DataFolder {
   private static final List<Integer> SEGMENT_BYTES = List.of(4 << 10, 8 << 10, 32 << 10);
   private static final int FORCE_INTERVAL_MILLIS = 200;
 
-  private interface Access<T> {
+  interface Access<T> {
     T run() throws IOException;
   }
 
@@ -58,10 +60,7 @@ public final class DataFolder {
   private boolean hasRebooted;
 
   DataFolder(World world, int replica) {
-    this.world = world;
-    this.replica = replica;
-    volume = new Volume(world::now);
-    path = volume.mount().resolve(NAME);
+    this(world, replica, new Volume(world::now));
     access(
         () -> {
           ReplicaLog.create(path, RunConfig.CLUSTER, replica);
@@ -69,7 +68,22 @@ public final class DataFolder {
         });
   }
 
-  private static <T> T access(Access<T> access) {
+  private DataFolder(World world, int replica, Volume volume) {
+    this.world = world;
+    this.replica = replica;
+    this.volume = volume;
+    path = volume.mount().resolve(NAME);
+  }
+
+  /** A folder on another disk with what this one holds now. */
+  DataFolder copy() {
+    DataFolder copy = new DataFolder(world, replica, snapshot());
+    copy.isDamaged = isDamaged;
+    copy.hasRebooted = hasRebooted;
+    return copy;
+  }
+
+  static <T> T access(Access<T> access) {
     try {
       return access.run();
     } catch (IOException e) {
@@ -196,6 +210,21 @@ public final class DataFolder {
         .orElse(null);
   }
 
+  /** The hash of a checkpoint that is there. */
+  Digest stateHash(long instance) {
+    return access(
+        () -> {
+          try (CheckpointReader reader = CheckpointStore.read(path, RunConfig.CLUSTER, instance)) {
+            return reader.manifest().stateHash();
+          }
+        });
+  }
+
+  /** The views that its log proves. */
+  ProvenViews views() {
+    return world.proofs().extend(access(reader()::certifiedViews));
+  }
+
   /** A piece of the content of a checkpoint that is there. */
   Bytes piece(long instance, int piece) {
     return access(
@@ -235,6 +264,11 @@ public final class DataFolder {
   /** Whether it has no checkpoint and no record. */
   boolean isEmpty() {
     return files(".ckpt").isEmpty() && files(".seg").isEmpty();
+  }
+
+  /** Whether neither damage nor a loss of unsynced data has happened since the last start. */
+  boolean isSound() {
+    return !isDamaged && !hasRebooted;
   }
 
   public boolean isDamaged() {

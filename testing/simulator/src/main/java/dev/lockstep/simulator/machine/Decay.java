@@ -41,7 +41,7 @@ public final class Decay {
       if (node != keeper && (event.targets() >>> node.id() & 1) != 0) {
         node.kill(event.until());
         damageLog(node, keeper.machine().disk());
-        damagePieces(node.machine().disk(), keeper.machine().disk());
+        damagePieces(node, keeper.machine().disk());
       } else {
         renew(node, event.until());
       }
@@ -93,10 +93,12 @@ public final class Decay {
     }
   }
 
-  private void damagePieces(DataFolder disk, DataFolder keeper) {
+  private void damagePieces(ReplicaNode node, DataFolder keeper) {
+    DataFolder disk = node.machine().disk();
     for (String piece :
         some(disk.sharedPieces().stream().filter(keeper.sharedPieces()::contains).toList())) {
       disk.damagePiece(piece, random);
+      node.saw(new Sighting.Damaged(node.id()));
       world.figures().happened("piece-decayed");
     }
   }

@@ -100,6 +100,21 @@ public interface Flaw {
     return false;
   }
 
+  /** Whether a backup fails that cannot read all of its source. */
+  default boolean refusesShortBackups() {
+    return true;
+  }
+
+  /** Whether a backup after a lost quorum keeps the votes for undecided instances. */
+  default boolean backsUpVotes() {
+    return true;
+  }
+
+  /** Whether a restore is a request to the replica; if not, it writes into the data folder. */
+  default boolean restoresByRequest() {
+    return true;
+  }
+
   /** Whether the signature of an ACCEPT is checked. */
   default boolean checksAccepts() {
     return true;

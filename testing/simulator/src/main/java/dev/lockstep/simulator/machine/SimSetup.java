@@ -77,7 +77,7 @@ final class SimSetup implements ReplicaSetup {
 
   @Override
   public ProvenViews proofs() {
-    return new ProvenViews(firstView(), domains(), world.crypto(), view -> {});
+    return world.proofs();
   }
 
   @Override

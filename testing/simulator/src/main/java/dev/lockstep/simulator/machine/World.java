@@ -1,8 +1,10 @@
 package dev.lockstep.simulator.machine;
 
+import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.rules.Rules;
+import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.simulator.Describe;
 import dev.lockstep.simulator.Observer;
 import dev.lockstep.simulator.Sighting;
@@ -161,6 +163,11 @@ public final class World {
 
   public SimCrypto crypto() {
     return crypto;
+  }
+
+  /** A new chain of views that begins with the first. */
+  ProvenViews proofs() {
+    return new ProvenViews(config.view(), Domains.only(RunConfig.CLUSTER), crypto, view -> {});
   }
 
   /** Randomness of processors: how long execution and cryptography take. */

@@ -37,6 +37,7 @@ public final class Mutants {
             TimeMutants.all(),
             RecoveryMutants.all(),
             HandoverMutants.all(),
+            BackupMutants.all(),
             LeaseMutants.all(),
             ServiceMutants.all())
         .flatMap(List::stream)

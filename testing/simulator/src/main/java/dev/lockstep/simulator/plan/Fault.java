@@ -101,7 +101,11 @@ public enum Fault {
   /**
    * A member is replaced while too few of the new view have the state, and then another one dies.
    */
-  HANDOVER("handover");
+  HANDOVER("handover"),
+  /**
+   * A replica is backed up at any moment, and a copy of another one's folder is restored from that.
+   */
+  BACKUP("backup");
 
   private final String label;
 

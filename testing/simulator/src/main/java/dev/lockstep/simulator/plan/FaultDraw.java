@@ -27,6 +27,7 @@ final class FaultDraw {
           Fault.STRANDED,
           Fault.STALE_LEADER,
           Fault.OLD_COPY,
+          Fault.BACKUP,
           Fault.UNCONFIRMED,
           Fault.HANDOVER);
 
@@ -190,7 +191,7 @@ final class FaultDraw {
       case BLACKOUT -> targets = correct;
       case DISK_FULL, DECAY ->
           targets = dice.nextInt(2) == 0 ? one(dice, correct) : subset(dice, everybody) & correct;
-      case DISK_LOSS, BIT_ROT, CHECKPOINT_ROT -> targets = one(dice, correct);
+      case DISK_LOSS, BIT_ROT, CHECKPOINT_ROT, BACKUP -> targets = one(dice, correct);
       case PAUSE -> targets = dice.nextInt(2) == 0 ? one(dice, correct) : targets & correct;
       case CLOCK -> {
         targets = one(dice, correct);

@@ -16,6 +16,7 @@ import dev.lockstep.simulator.check.Checkers;
 import dev.lockstep.simulator.check.Surroundings;
 import dev.lockstep.simulator.client.ByzantineClient;
 import dev.lockstep.simulator.client.ClientNode;
+import dev.lockstep.simulator.machine.BackupFault;
 import dev.lockstep.simulator.machine.Cluster;
 import dev.lockstep.simulator.machine.Decay;
 import dev.lockstep.simulator.machine.EventQueue;
@@ -271,6 +272,7 @@ public final class Simulation {
       case STALE_LEADER -> world.schedule(event.at(), staleLeaders::strike);
       case STRANDED -> forTargets(event, node -> node.machine().failInstalls((int) event.amount()));
       case OLD_COPY -> oldCopies.add(new OldCopyFault(cluster, event));
+      case BACKUP -> world.schedule(event.at(), new BackupFault(cluster, event)::strike);
       case UNCONFIRMED, HANDOVER -> {
         plot =
             event.fault() == Fault.HANDOVER

@@ -98,6 +98,16 @@ abstract class Passing implements Actions {
   }
 
   @Override
+  public final void loseVotes() {
+    world.loseVotes();
+  }
+
+  @Override
+  public final boolean canExecute(View state, View next) {
+    return world.canExecute(state, next);
+  }
+
+  @Override
   public final void install(Checkpoint checkpoint) {
     world.install(checkpoint);
   }

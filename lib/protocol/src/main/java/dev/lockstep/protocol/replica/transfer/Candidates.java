@@ -4,10 +4,12 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Message.Offer;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
+import dev.lockstep.protocol.replica.facts.Handover;
 import dev.lockstep.protocol.replica.facts.Sources;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.rules.TransferRule;
 import dev.lockstep.protocol.view.PeerTable;
+import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.ViewHistory;
 import dev.lockstep.protocol.view.VoteSet;
 import java.util.ArrayList;
@@ -73,10 +75,18 @@ final class Candidates {
   private final DecisionLog log;
   private final Sources sources;
   private final TransferRule rule;
+  private final Handover handover;
   private final PeerTable<Source> offering;
   private final Set<Candidate> tried = new HashSet<>();
 
-  Candidates(ViewHistory views, Outbox out, DecisionLog log, Sources sources, TransferRule rule) {
+  Candidates(
+      ViewHistory views,
+      Outbox out,
+      DecisionLog log,
+      Sources sources,
+      Handover handover,
+      TransferRule rule) {
+    this.handover = handover;
     this.views = views;
     this.out = out;
     this.log = log;
@@ -333,7 +343,12 @@ final class Candidates {
   }
 
   private boolean mayBegin(Offer offer) {
-    VoteSet same = rule.provers(views).none();
+    QuorumSystem former = handover.formerOrNull();
+    return mayBegin(offer, rule.provers(views)) || (former != null && mayBegin(offer, former));
+  }
+
+  private boolean mayBegin(Offer offer, QuorumSystem among) {
+    VoteSet same = among.none();
     offering.forEach(
         (peer, source) -> {
           if (source.claims(offer.instance(), offer.hash())) {

@@ -120,7 +120,8 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
     this.periodMicros = periodMicros;
     patience = new ProofPatience(clock, log, periodMicros);
     sources = new Sources(self, views, clock, patienceMicros);
-    candidates = new Candidates(views, out, log, sources, rule);
+    Handover handover = new Handover(self, views, log, peers, voice, rule);
+    candidates = new Candidates(views, out, log, sources, handover, rule);
     pace = new Pace(clock, candidates, patienceMicros);
     pieces =
         new PieceFetcher(
@@ -137,15 +138,7 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
             patienceMicros,
             pieceBytes,
             new Fetched());
-    proof =
-        new StateProof(
-            views,
-            out,
-            candidates,
-            checkpoints,
-            storage,
-            new Handover(self, views, log, peers, voice, rule),
-            rule);
+    proof = new StateProof(views, out, candidates, checkpoints, storage, handover, rule);
   }
 
   /** Nothing while the service changes its state, nor past a state whose hash is wanted. */
