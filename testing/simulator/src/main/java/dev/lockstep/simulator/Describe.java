@@ -6,6 +6,7 @@ import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.message.Signals;
 import dev.lockstep.protocol.message.TentativeReply;
 import dev.lockstep.protocol.message.Testimony;
 import java.util.List;
@@ -45,7 +46,7 @@ public final class Describe {
           + " ld "
           + m.lastDelivered()
           + (m.learnUntil() > m.lastDelivered() ? " learns to " + m.learnUntil() : "")
-          + (m.learnUntil() < 0 ? " signals " + -m.learnUntil() : "");
+          + (m.learnUntil() < 0 ? " signals " + Signals.of(m) : "");
     } else if (message instanceof Message.Decision m) {
       return "DECISION i" + m.batch().instance() + " " + m.batch().digest();
     } else if (message instanceof Message.Forwarded m) {

@@ -32,6 +32,21 @@ public final class Signals {
     return 1L << (FIRST_LINK + Math.floorMod(replica, Long.bitCount(LINKS)));
   }
 
+  /** The field {@code learnUntil}: the sender's own wish, or else its signals. */
+  public static long orWish(long signals, long wish) {
+    return wish > 0 ? wish : -signals;
+  }
+
+  /** The field {@code othersLearnUntil} of a sender that has no link to its leader (RULES 36). */
+  public static long lost(int leader) {
+    return -1L - leader;
+  }
+
+  /** The leader to which the sender has no link; negative if it names none. */
+  public static long lostLeaderOf(Message.Status status) {
+    return -1L - status.othersLearnUntil();
+  }
+
   /** A sender that waits for instances is unable, and has no room to say more. */
   public static long of(Message.Status status) {
     return status.learnUntil() > 0 ? UNABLE : -status.learnUntil();

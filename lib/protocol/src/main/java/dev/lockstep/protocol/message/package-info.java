@@ -95,10 +95,24 @@
  *                     i64 objections, bytes signature
  * 34 LEASE            u8 step, i32 view, i64 regency, i64 tenure, i64 askedMicros
  * 35 LEASED_REPLY     the fields of a REPLY
+ * 36 FETCH_EFFECTS    see FetchEffects
+ * 37 EFFECT_LIST      see EffectList
+ * 38 SEEN             i32 replica, i64 incarnation, bytes signature, i32 view, the fields of an
+ *                     ACCEPT
  * </pre>
  *
  * Types 32, 33 and 35 go only to clients that know a view with a policy, or that asked for them.
  * Type 34 is sent only under version 2 of the rules.
+ *
+ * <p>Four fields have a second meaning, so that earlier releases can decode them. One class reads
+ * and writes each. Anything new gets a type of its own.
+ *
+ * <pre>
+ * STATUS          negative learnUntil, othersLearnUntil   Signals
+ * CLIENT_REQUEST  replier below -1                        LeasedReply
+ * FETCH_VIEWS     the highest above                       LatencyReport
+ * REPLY           session -1                              DirectQuery, in the network module
+ * </pre>
  *
  * <p>Types from 64 on are records of the vote file: {@link
  * dev.lockstep.protocol.record.RecordCodec}.

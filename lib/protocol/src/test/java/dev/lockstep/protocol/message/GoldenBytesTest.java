@@ -150,7 +150,8 @@ class GoldenBytesTest {
           new LeaseMessage(LeaseMessage.Step.GRANT, 1, 9, 7, 1000),
           new LeasedReply(new Message.Reply(1, 16, 3, D1, Outcome.FORGOTTEN, D2, SIGNATURE, 42)),
           new FetchEffects(7, 9, true),
-          new EffectList(7, new Bytes(new byte[] {0, 0, 0, 1, 0, 0, 0, 2})));
+          new EffectList(7, new Bytes(new byte[] {0, 0, 0, 1, 0, 0, 0, 2})),
+          new Seen(new Claim(3, 2, SIGNATURE), 1, new Message.Accept(42, 9, D1, SIGNATURE)));
 
   private static final List<Record> RECORDS =
       List.of(

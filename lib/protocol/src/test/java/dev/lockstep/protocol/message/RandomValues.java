@@ -107,6 +107,10 @@ public final class RandomValues {
         new Message.Piece(i64(), i32(), bytes()),
         new Message.Certify(i32(), bytes()),
         new Message.Results(i64(), i64()),
+        new Seen(
+            new Claim(i32(), i64(), bytes()),
+            i32(),
+            new Message.Accept(i64(), i64(), digest(), bytes())),
         new Message.Vouched(list(4, this::reference)),
         new Message.Views(list(3, this::certifiedView), i32(), bytes()),
         new Message.FetchViews(i32()));

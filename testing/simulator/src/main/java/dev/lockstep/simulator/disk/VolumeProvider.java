@@ -98,6 +98,9 @@ final class VolumeProvider extends FileSystemProvider {
     if (options.contains(StandardOpenOption.TRUNCATE_EXISTING)) {
       channel.truncate(0);
     }
+    if (options.contains(StandardOpenOption.APPEND)) {
+      channel.position(channel.size());
+    }
     if (options.contains(StandardOpenOption.DELETE_ON_CLOSE)) {
       delete(path);
     }

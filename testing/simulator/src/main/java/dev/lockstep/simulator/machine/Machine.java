@@ -40,6 +40,8 @@ public final class Machine {
   /** The oldest version of the service that the code on this machine has. */
   private int oldestVersion = 1;
 
+  private int newestVersion = Integer.MAX_VALUE;
+
   private long highestDelivered;
 
   /** What the wall clock shows too much, in microseconds. */
@@ -298,6 +300,16 @@ public final class Machine {
     oldCopy = false;
   }
 
+  /** Its next process has code with these versions of the service. */
+  public void deploy(int oldest, int newest) {
+    oldestVersion = oldest;
+    newestVersion = newest;
+  }
+
+  int newestVersion() {
+    return newestVersion;
+  }
+
   int oldestVersion() {
     return oldestVersion;
   }
@@ -308,6 +320,7 @@ public final class Machine {
    */
   void mayDropVersions(int inForce) {
     if (inForce > oldestVersion
+        && inForce <= newestVersion
         && world.config().checkpointing().period() > 0
         && disk.isEmpty()
         && world.storage().nextBoolean()) {

@@ -176,19 +176,27 @@ final class RestoreDrill {
     }
   }
 
+  /** The last decisions may have reached none of the survivors. */
   private CarriedValues loseQuorum() throws IOException {
+    long reached = cluster.decisions() - random.nextInt(3);
     List<Backup> backups = new ArrayList<>();
     List<Record> held = new ArrayList<>();
     List<Record> all = new ArrayList<>();
     for (ReplicaNode node : cluster.correctNodes()) {
       all.addAll(node.records());
-      Backup backup =
-          random.nextBoolean() && node.machine().disk().isSound()
-              ? backUpOrNull(node.machine().disk().copy())
-              : null;
+      if (random.nextBoolean() || !node.machine().disk().isSound()) {
+        continue;
+      }
+      DataFolder survivor = node.machine().disk().copy();
+      if (node.isRunning() && survivor.checkpoints().stream().allMatch(each -> each <= reached)) {
+        survivor.keep(
+            each ->
+                !(each instanceof Record.Decided decided && decided.batch().instance() > reached));
+      }
+      Backup backup = backUpOrNull(survivor);
       if (backup != null) {
         backups.add(backup);
-        held.addAll(node.machine().disk().records());
+        held.addAll(survivor.records());
       }
     }
     if (backups.isEmpty()) {

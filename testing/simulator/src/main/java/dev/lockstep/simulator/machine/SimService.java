@@ -199,7 +199,7 @@ class SimService implements SingleExecutable, Recoverable, VersionedService {
 
   @Override
   public int version() {
-    return Integer.MAX_VALUE;
+    return machine.newestVersion();
   }
 
   @Override

@@ -75,6 +75,11 @@ public final class ScriptedReplica {
     };
   }
 
+  /** Its next process has code with these versions of the service. */
+  public void deploy(int oldestVersion, int newestVersion) {
+    node.machine().deploy(oldestVersion, newestVersion);
+  }
+
   /** Its disk takes nothing for so long. */
   public void fillDisk(long micros) {
     node.machine().fillDisk(cluster.world().now() + micros);

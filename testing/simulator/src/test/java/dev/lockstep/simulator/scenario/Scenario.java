@@ -9,10 +9,12 @@ import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.message.Testimony;
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.protocol.replica.ReplicaConfig.Budgets;
 import dev.lockstep.simulator.script.Call;
 import dev.lockstep.simulator.script.Envelope;
 import dev.lockstep.simulator.script.ScriptedClient;
 import dev.lockstep.simulator.script.SimCluster;
+import dev.lockstep.simulator.script.SimClusterBuilder;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -25,6 +27,18 @@ final class Scenario {
   static final long SECOND = 1_000_000;
 
   private Scenario() {}
+
+  /**
+   * A group that keeps no more decisions in memory than it must, so that laggards soon need a
+   * state.
+   */
+  static SimClusterBuilder forgetful(SimClusterBuilder group, int checkpointPeriod) {
+    Budgets some = Budgets.defaults();
+    return group
+        .batchOf(1)
+        .checkpoints(checkpointPeriod, 256)
+        .budgets(new Budgets(some.peerRequests(), some.peerBytes(), 1, some.transferBytes()));
+  }
 
   // ---- clients
 

@@ -104,6 +104,7 @@ class SmallQuorumTest {
     assertThat(before.votes()).hasSizeGreaterThanOrEqualTo(4);
     Testimony.Decided prefix = new Testimony.Decided(I, v.batch().digest());
     a.send(LEADER, Scenario.claim(cluster, A, 1, I, List.of(prefix), List.of(), List.of(three)));
+    cluster.runFor(TIMEOUT / 20);
     a.send(List.of(1, 2, 3, 4, 5), new Message.Stop(1));
     cluster.runUntilRegency(1);
     assertThat(cluster.replica(LEADER).count(Event.BAD_STOPDATA)).isEqualTo(1);

@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.histories.KvOperation;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.port.Event;
-import dev.lockstep.protocol.replica.ReplicaConfig.Budgets;
 import dev.lockstep.protocol.view.Policy;
+import dev.lockstep.protocol.view.ViewChange;
+import dev.lockstep.simulator.client.SimManager;
 import dev.lockstep.simulator.script.Call;
 import dev.lockstep.simulator.script.MessageRule;
 import dev.lockstep.simulator.script.Puppet;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -61,6 +63,43 @@ class StalledTransferTest {
     cluster.finish();
   }
 
+  @ParameterizedTest
+  @CsvSource({"'', true", "no-hash-without-certificate, false"})
+  void aViewChangeMeanwhileDoesNotKeepTheStateUnconfirmed(String mutant, boolean goesOn) {
+    installWhileTheLiarVotes(SimCluster.withReplicas(4).joiners(1), mutant);
+    SimManager manager = cluster.manager();
+    cluster.runFor(SECOND / 5);
+    manager.ask(ViewChange.of(manager.view()), 0, 1);
+    cluster.runUntil(() -> !manager.isWaiting());
+    cluster.runFor(SECOND / 10);
+    cluster.puppet(3).lets(any -> false);
+    calls.add(alice.submit(KvOperation.add(7, 1)));
+    cluster.runFor(10 * SECOND);
+    assertThat(allAreAnswered()).isEqualTo(goesOn);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', true", "only-requests-stall, false"})
+  void aDeadlineAloneMakesAStall(String mutant, boolean goesOn) {
+    installWhileTheLiarVotes(SimCluster.withReplicas(4).withPushes(), mutant);
+    cluster.runUntil(alice.submit(KvOperation.add(0, 1))::hasResult);
+    cluster.runFor(SECOND / 100);
+    cluster.puppet(3).lets(any -> false);
+    long before = cluster.replica(0).lastDelivered();
+    cluster.runFor(10 * SECOND);
+    assertThat(cluster.replica(0).lastDelivered() > before).isEqualTo(goesOn);
+  }
+
+  /** Traces F99 and F100 begin as F90, but the liar goes on voting for a while. */
+  private void installWhileTheLiarVotes(SimClusterBuilder builder, String mutant) {
+    install(mutant.isEmpty() ? builder : builder.variant(Broken.mutant(mutant)).unchecked(), 100);
+    cluster
+        .puppet(3)
+        .lets(
+            said ->
+                !said.isTo(2) && !said.is(Message.Certify.class) && !said.is(Message.Views.class));
+  }
+
   @Test
   void questionsAloneCostNoCheckpoint() {
     start(SimCluster.withReplicas(4).puppet(3), 100, List.of(3));
@@ -77,20 +116,18 @@ class StalledTransferTest {
   }
 
   private void start(SimClusterBuilder builder, int period, List<Integer> liars) {
-    Budgets some = Budgets.defaults();
-    cluster =
-        builder
-            .window(WINDOW)
-            .batchOf(1)
-            .checkpoints(period, 256)
-            .budgets(new Budgets(some.peerRequests(), some.peerBytes(), 1, some.transferBytes()))
-            .start();
+    cluster = Scenario.forgetful(builder.window(WINDOW), period).start();
     liars.forEach(id -> cluster.puppet(id).lets(any -> true));
     alice = Scenario.client(cluster, "alice");
   }
 
   /** After a restart, one of A and B serves too little for C. The other one is slow. */
   private void installFromARestartedPeer(SimClusterBuilder builder, int history) {
+    install(builder, history);
+    calls.add(alice.submit(KvOperation.add(7, 1)));
+  }
+
+  private void install(SimClusterBuilder builder, int history) {
     start(builder.puppet(3), 100, List.of(3));
     Scenario.serve(cluster, alice, history);
     Scenario.settle(cluster);
@@ -109,7 +146,6 @@ class StalledTransferTest {
 
     sayGoneUntilInstalled(List.of(3), 2, last);
     slow.stop();
-    calls.add(alice.submit(KvOperation.add(7, 1)));
   }
 
   private static boolean bringsDecisions(Message message) {

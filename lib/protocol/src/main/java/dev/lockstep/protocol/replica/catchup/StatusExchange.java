@@ -2,6 +2,7 @@ package dev.lockstep.protocol.replica.catchup;
 
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Signals;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.Peers;
 import dev.lockstep.protocol.replica.facts.Regency;
@@ -167,7 +168,7 @@ public final class StatusExchange implements DeliveryListener, RegencyListener {
         regency.asked(),
         regency.isSynced(),
         log.last(),
-        wish > 0 ? wish : -peers.signals(regency.self()),
+        Signals.orWish(peers.signals(regency.self()), wish),
         peers.othersLearnUntil(),
         clockMicros);
   }

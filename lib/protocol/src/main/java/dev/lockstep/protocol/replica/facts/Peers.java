@@ -29,11 +29,11 @@ public final class Peers {
     /** The instance that it must see to become a full member, or 0. */
     long learnUntil;
 
-    /**
-     * What it heard of such a wish from a learner that may not reach this replica, or 0. Negative
-     * if it has no link to its leader: see {@link #othersLearnUntil}.
-     */
+    /** What it heard of such a wish from a learner that may not reach this replica, or 0. */
     long othersLearnUntil;
+
+    /** The leader to which it has no link; negative for none. */
+    long lostLeader = NOBODY;
 
     long regency;
 
@@ -103,8 +103,9 @@ public final class Peers {
     peer.regency = status.regency();
     peer.signals = Signals.of(status);
     boolean removed = views.isRemoved(from);
-    peer.learnUntil = removed ? 0 : status.learnUntil();
-    peer.othersLearnUntil = removed ? 0 : status.othersLearnUntil();
+    peer.learnUntil = removed ? 0 : Math.max(0, status.learnUntil());
+    peer.othersLearnUntil = removed ? 0 : Math.max(0, status.othersLearnUntil());
+    peer.lostLeader = removed ? NOBODY : Signals.lostLeaderOf(status);
     peer.heardAt = clock.now();
     if (waitBegins) {
       waitingSince = clock.now();
@@ -235,11 +236,10 @@ public final class Peers {
 
   /**
    * That field of this replica's STATUS. It passes wishes on to the leader, so it is free while
-   * there is no link to the leader, and then holds -1 minus the leader's id. Replicas of all
-   * releases read a negative number as no wish.
+   * there is no link to the leader, and then names that leader.
    */
   public long othersLearnUntil() {
-    return lostLeader == NOBODY ? highestWish() : -1L - lostLeader;
+    return lostLeader == NOBODY ? highestWish() : Signals.lost(lostLeader);
   }
 
   /** The other members that have recently reported having no link to this leader. */
@@ -247,7 +247,7 @@ public final class Peers {
     VoteSet members = views.installing().none();
     for (int i = 0; i < peers.size(); i++) {
       Peer peer = peers.at(i);
-      if (isFresh(peer) && peer.othersLearnUntil == -1L - leader) {
+      if (isFresh(peer) && peer.lostLeader == leader) {
         members.add(peers.idAt(i));
       }
     }

@@ -7,6 +7,7 @@ import dev.lockstep.protocol.message.Manifest;
 import dev.lockstep.protocol.message.Message.Offer;
 import dev.lockstep.protocol.replica.DecisionChain;
 import dev.lockstep.protocol.replica.PartFixture;
+import dev.lockstep.protocol.replica.facts.Handover;
 import dev.lockstep.protocol.replica.facts.Sources;
 import dev.lockstep.protocol.replica.transfer.TransferStatus.Phase;
 import dev.lockstep.protocol.rules.TransferRule;
@@ -38,7 +39,11 @@ final class TransferParts implements PieceFetcher.Host {
   TransferParts(View view) {
     facts = new PartFixture(2, view);
     sources = new Sources(2, facts.views, facts.clock, PATIENCE);
-    candidates = new Candidates(facts.views, facts.out, facts.log, sources, TransferRule.STANDARD);
+    Handover handover =
+        new Handover(
+            facts.self, facts.views, facts.log, facts.peers, facts.voice, TransferRule.STANDARD);
+    candidates =
+        new Candidates(facts.views, facts.out, facts.log, sources, handover, TransferRule.STANDARD);
     pieces =
         new PieceFetcher(
             facts.genesis,

@@ -1,0 +1,70 @@
+package dev.lockstep.simulator.scenario;
+
+import static dev.lockstep.simulator.scenario.Scenario.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.histories.KvOperation;
+import dev.lockstep.protocol.port.Event;
+import dev.lockstep.simulator.adversary.follower.FalseMemories;
+import dev.lockstep.simulator.script.Call;
+import dev.lockstep.simulator.script.ScriptedClient;
+import dev.lockstep.simulator.script.ScriptedReplica;
+import dev.lockstep.simulator.script.SimCluster;
+import dev.lockstep.simulator.script.SimClusterBuilder;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Traces F102 and F103. A replica starts from an old copy of its folder, or is only told so. */
+class OldCopyTest {
+  private SimCluster cluster;
+  private ScriptedClient alice;
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4})
+  void itRecoversAndThenHelpsToElectALeader(int size) {
+    putAnOldCopyBack(
+        size == 3 ? SimCluster.withReplicas(3).crashMode() : SimCluster.withReplicas(4));
+    assertThat(cluster.replica(1).count(Event.OLD_COPY)).isEqualTo(1);
+    assertThat(cluster.replica(1).count(Event.RECOVERED)).isEqualTo(2);
+    cluster.replica(0).crash();
+    Scenario.serve(cluster, alice, 2);
+    cluster.finish();
+  }
+
+  @Test
+  void theNextCrashStopsTheGroupIfItDoesNotNotice() {
+    putAnOldCopyBack(
+        SimCluster.withReplicas(4).variant(Broken.mutant("old-copy-unnoticed")).unchecked());
+    cluster.replica(0).crash();
+    Call call = alice.submit(KvOperation.add(7, 1));
+    cluster.runFor(5 * SECOND);
+    assertThat(call.hasResult()).isFalse();
+  }
+
+  @Test
+  void aLiarCannotMakeAReplicaDoubtItself() {
+    cluster = SimCluster.withReplicas(4).behaves(3, new FalseMemories()).start();
+    Scenario.serve(cluster, Scenario.client(cluster, "alice"), 5);
+    cluster.runFor(SECOND);
+    assertThat(cluster.count(Event.BAD_SIGNATURE)).isPositive();
+    assertThat(cluster.count(Event.LEARNER)).isZero();
+    cluster.finish();
+  }
+
+  /** The replica starts once without its volume, and then with it again. */
+  private void putAnOldCopyBack(SimClusterBuilder group) {
+    cluster = group.start();
+    alice = Scenario.client(cluster, "alice");
+    Scenario.serve(cluster, alice, 3);
+    ScriptedReplica replica = cluster.replica(1);
+    final Runnable mountTheVolume = replica.copyFolder();
+    replica.loseDisk();
+    replica.restart();
+    cluster.runUntil(() -> replica.count(Event.RECOVERED) > 0);
+    Scenario.serve(cluster, alice, 3);
+    mountTheVolume.run();
+    replica.restart();
+    cluster.runFor(SECOND);
+  }
+}
