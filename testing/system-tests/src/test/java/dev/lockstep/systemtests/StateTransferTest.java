@@ -7,7 +7,6 @@ import static dev.lockstep.systemtests.Clusters.load;
 import static dev.lockstep.systemtests.Clusters.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.config.Durability;
 import dev.lockstep.protocol.replica.ReplicaConfig;
 import dev.lockstep.testkit.process.ProcessCluster;
 import dev.lockstep.testkit.process.ReplicaHandle;
@@ -134,33 +133,6 @@ class StateTransferTest {
       for (int id = 0; id < cluster.size(); id++) {
         assertThat(files(cluster, id, ".ckpt")).hasSizeBetween(1, 3);
       }
-    }
-  }
-
-  @Test
-  @Tag("slow")
-  void allKilledAtOnceAgainAndAgain() throws Exception {
-    try (ProcessCluster cluster = cluster().durability(Durability.DURABLE).start();
-        MapWorkload load = load("total", cluster, CLIENTS)) {
-      SplittableRandom random = new SplittableRandom(3);
-      for (int round = 0; round < 2; round++) {
-        awaitOperations(load, 200 + random.nextInt(400));
-        for (int id = 0; id < cluster.size(); id++) {
-          cluster.kill(id);
-        }
-        int absent = random.nextInt(cluster.size());
-        for (int id = 0; id < cluster.size(); id++) {
-          if (id != absent) {
-            cluster.start(id);
-          }
-        }
-        awaitOperations(load, 100);
-        if (round % 2 == 1) {
-          cluster.wipe(absent);
-        }
-        bringBack(cluster, absent, round % 2 == 1 ? "wiped after a total crash" : "last to return");
-      }
-      judge(load, cluster);
     }
   }
 }

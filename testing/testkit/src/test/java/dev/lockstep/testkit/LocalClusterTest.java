@@ -14,7 +14,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class LocalClusterTest {
@@ -126,29 +124,6 @@ class LocalClusterTest {
         }
         assertThat(counted(cluster, victim, "transfer_done")).isEqualTo(1);
       }
-    }
-  }
-
-  /** Trace F87. The laggard can reach only the replica that has restarted. */
-  @Test
-  @Tag("integration")
-  void aRestartedReplicaServesTheDecisionsJustBeforeItsCheckpoint(@TempDir Path folder)
-      throws Exception {
-    try (LocalCluster<Adder> cluster =
-        LocalCluster.builder(4, 1, Adder::new).onDisk(folder).checkpointPeriod(10).start()) {
-      // Replica 1 takes a checkpoint at instance 12, among those that replica 3 misses.
-      for (int sum = 1; sum <= 15; sum++) {
-        cluster.client().invokeOrdered(add(1));
-        if (sum == 8) {
-          awaitSum(cluster, 3, sum);
-          cluster.kill(3);
-        }
-      }
-      List.of(2, 1, 0).forEach(cluster::kill);
-      cluster.restart(1);
-      cluster.restart(3);
-      awaitSum(cluster, 3, 15);
-      assertThat(counted(cluster, 3, "transfer_installed")).isZero();
     }
   }
 

@@ -14,6 +14,7 @@ import dev.lockstep.protocol.message.OpenSession;
 import dev.lockstep.protocol.message.RandomValues;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.message.Seen;
 import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.message.Testimony;
 import dev.lockstep.protocol.view.View;
@@ -278,7 +279,12 @@ final class HostileMessages {
   }
 
   private Message.ReplicaMessage transfer() {
-    return switch (random.nextInt(9)) {
+    return switch (random.nextInt(10)) {
+      case 9 ->
+          new Seen(
+              new Claim(sender(), values.i64(), values.bytes()),
+              values.i32(),
+              new Message.Accept(instance(), values.i64(), digest(), values.bytes()));
       case 8 -> new FetchEffects(instance(), instance(), random.nextBoolean());
       case 7 -> new EffectList(instance(), new Bytes(new byte[random.nextInt(40)]));
       case 6 -> new Message.Results(instance(), values.i64());

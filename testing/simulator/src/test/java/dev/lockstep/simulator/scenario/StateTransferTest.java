@@ -261,4 +261,24 @@ class StateTransferTest {
     assertThat(cluster.replica(D).count(Event.TRANSFER_BEGUN)).isEqualTo(1);
     cluster.finish();
   }
+
+  @Test
+  void aRestartedReplicaServesTheDecisionsJustBeforeItsCheckpoint() {
+    cluster = SimCluster.withReplicas(4).window(8).checkpoints(10, 64).start();
+    alice = Scenario.client(cluster, "alice");
+    serve(8);
+    Scenario.settle(cluster);
+    cluster.replica(D).crash();
+    // Replica 1 takes a checkpoint among the instances that D misses.
+    serve(7);
+    Scenario.settle(cluster);
+    final long last = Scenario.last(cluster);
+    for (int id = 0; id < D; id++) {
+      cluster.replica(id).crash();
+    }
+    cluster.replica(1).restart();
+    cluster.replica(D).restart();
+    cluster.runUntil(() -> cluster.replica(D).lastDelivered() == last, 10 * SECOND);
+    assertThat(cluster.replica(D).count(Event.TRANSFER_INSTALLED)).isZero();
+  }
 }
