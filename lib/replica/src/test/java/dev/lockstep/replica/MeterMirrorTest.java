@@ -12,7 +12,7 @@ class MeterMirrorTest {
   private final SimpleMeterRegistry target = new SimpleMeterRegistry();
 
   private Meter register(String name) {
-    return FunctionCounter.builder(name, this, any -> 1).register(source);
+    return FunctionCounter.builder("lockstep." + name, this, any -> 1).register(source);
   }
 
   @Test
@@ -22,7 +22,9 @@ class MeterMirrorTest {
     mirror.addAll(source);
     register("late");
     source.remove(early);
-    assertThat(target.getMeters()).extracting(each -> each.getId().getName()).containsOnly("late");
+    assertThat(target.getMeters())
+        .extracting(each -> each.getId().getName())
+        .containsOnly("lockstep.late");
 
     mirror.removeAll();
     register("after");

@@ -56,7 +56,7 @@ class RestoreRequestTest {
       Files.move(data.resolve(step.split(" ")[0]), data.resolve(step.split(" ")[1]));
     }
 
-    DivergedData.setAsideIfMarked(data);
+    RestoreRequest.carryOut(data);
 
     assertHolds(data, "new");
     assertHolds(data.resolve("before-restore-1"), "old");
@@ -70,8 +70,7 @@ class RestoreRequestTest {
     fill(data.resolve("restore-unfinished/new"), "half");
     Files.writeString(data.resolve("restore-unfinished/new/left"), "over");
 
-    assertThatThrownBy(() -> DivergedData.setAsideIfMarked(data))
-        .hasMessageContaining("interrupted");
+    assertThatThrownBy(() -> RestoreRequest.carryOut(data)).hasMessageContaining("interrupted");
     assertHolds(data, "old");
 
     RestoreRequest.submit(data, null, folder -> fill(folder, "new"));
@@ -84,6 +83,7 @@ class RestoreRequestTest {
   void repairsAndRestoresKeepWhatTheOtherSetAside() throws IOException {
     DivergedData.markForRepair(data);
     RestoreRequest.submit(data, null, folder -> fill(folder, "first"));
+    RestoreRequest.carryOut(data);
     DivergedData.setAsideIfMarked(data);
     assertHolds(data, "first"); // the repair was meant for the old data
 

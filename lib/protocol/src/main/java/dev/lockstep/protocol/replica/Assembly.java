@@ -459,7 +459,8 @@ final class Assembly extends AllFacts {
         () ->
             window.highestVoted() > 0
                 || !regency.isSynced()
-                || regency.asked() > regency.installed(),
+                || regency.asked() > regency.installed()
+                || replies.areAwaited(),
         () -> executing.size() == 0 && transfer.mayDeliver(log.last() + 1),
         runAhead::undoAll,
         checkpoints,

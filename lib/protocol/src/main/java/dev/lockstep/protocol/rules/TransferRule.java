@@ -122,7 +122,8 @@ public interface TransferRule {
    * Whether the group tries to go on, and does not: then a peer's transfer may be what it waits for
    * (trace F100).
    *
-   * @param hasOtherWork whether an instance is open or a leader is being replaced
+   * @param hasOtherWork whether an instance is open, a leader is being replaced, or a client lacks
+   *     replies
    */
   default boolean isWaiting(int requests, boolean hasOtherWork) {
     return requests > 0 || hasOtherWork;

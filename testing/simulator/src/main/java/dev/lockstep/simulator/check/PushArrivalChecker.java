@@ -59,8 +59,10 @@ final class PushArrivalChecker implements Observer {
   }
 
   private void expect(Delivery delivery) {
-    int position = 0;
+    int bundled = 0;
     for (Delivery.Command command : delivery.commands()) {
+      int position = command.index() + bundled;
+      bundled += command.request().commands() - 1;
       for (byte[] encoded : Bundle.commands(command.request())) {
         ClientId receiver = PushChecker.receiverOrNull(new Bytes(encoded));
         Map<Place, Double> pushes = receiver == null ? null : owed.get(receiver);

@@ -76,10 +76,15 @@ public final class Decay {
   private void damageLog(ReplicaNode node, DataFolder keeper) {
     DataFolder disk = node.machine().disk();
     Set<Long> copies = keeper.entries().stream().map(Decay::decided).collect(Collectors.toSet());
-    long settled = disk.settled();
+    List<LogReader.Entry> entries = disk.entries();
+    // After a crash, nothing says how many records a damaged end of the log had.
+    long settled =
+        entries.isEmpty()
+            ? 0
+            : Math.min(disk.settled(), entries.get(entries.size() - 1).ordinal() - 1);
     List<LogReader.Entry> victims =
         some(
-            disk.entries().stream()
+            entries.stream()
                 .filter(
                     each ->
                         each.ordinal() <= settled

@@ -90,6 +90,16 @@ class StalledTransferTest {
     assertThat(cluster.replica(0).lastDelivered() > before).isEqualTo(goesOn);
   }
 
+  @ParameterizedTest
+  @CsvSource({"'', true", "only-requests-stall, false"})
+  void aClientThatLacksRepliesMakesAStall(String mutant, boolean goesOn) {
+    installWhileTheLiarVotes(SimCluster.withReplicas(4), mutant);
+    cluster.puppet(3).lets(said -> said.to() == 0 || said.to() == 1);
+    calls.add(alice.submit(KvOperation.add(7, 1)));
+    cluster.runFor(10 * SECOND);
+    assertThat(allAreAnswered()).isEqualTo(goesOn);
+  }
+
   /** Traces F99 and F100 begin as F90, but the liar goes on voting for a while. */
   private void installWhileTheLiarVotes(SimClusterBuilder builder, String mutant) {
     install(mutant.isEmpty() ? builder : builder.variant(Broken.mutant(mutant)).unchecked(), 100);

@@ -55,6 +55,9 @@ public final class Replies implements ViewListener {
 
   private long waitingBytes;
 
+  /** The last delivered instance when a client last lacked a quorum of replies, or -1. */
+  private long repeatedAt = -1;
+
   public Replies(
       int self,
       ViewHistory views,
@@ -114,6 +117,16 @@ public final class Replies implements ViewListener {
     if (reply != null) {
       answer(request.client(), replier, reply);
     }
+  }
+
+  /** A client has waited in vain for a quorum of replies to a delivered request. */
+  void onRepeated() {
+    repeatedAt = log.last();
+  }
+
+  /** Whether a client has done so since the last delivery. */
+  public boolean areAwaited() {
+    return repeatedAt == log.last();
   }
 
   /** The same by the name of a request in a session. */
