@@ -37,8 +37,8 @@ public final class MessageContext {
    *     executed batch
    * @param regency in which the batch was first proposed
    * @param leader replica that led that regency
-   * @param timestampMicros the group's time in microseconds since 1970: strictly increasing from
-   *     batch to batch, within the group's clock bound of real time
+   * @param timestampMicros the group's time in microseconds since 1970: see {@link
+   *     MessageContext#timestampMicros}
    * @param nonceSeed from which {@link MessageContext#random} follows
    * @param serviceVersion see {@link MessageContext#serviceVersion}
    * @param rulesVersion see {@link MessageContext#rulesVersion}
@@ -125,8 +125,9 @@ public final class MessageContext {
 
   /**
    * The group's time in microseconds since 1970. Equal for all commands of a batch, strictly
-   * increasing from batch to batch. A read that asks for it in an idle group is executed again
-   * after a new batch, so the time in its answer is about a second old at most.
+   * increasing from batch to batch, except when the managers set back a time that wrong clocks took
+   * ahead. A read that asks for it in an idle group is executed again after a new batch, so the
+   * time in its answer is about a second old at most.
    */
   public long timestampMicros() {
     return batch().timestampMicros();

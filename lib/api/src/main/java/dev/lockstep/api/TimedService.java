@@ -33,6 +33,16 @@ public interface TimedService {
    */
   void onDeadline(MessageContext context, Replier.Outbox outbox);
 
+  /**
+   * Called first in a batch whose time the managers have set back. It may change the state as a
+   * command does. Move deadlines that stand for durations back by as much, or they come that much
+   * later. A wrapper should pass the call on.
+   *
+   * @param micros how far this batch's time is before that of the last one
+   * @param context as for {@link #onDeadline}
+   */
+  default void onTimeSetBack(long micros, MessageContext context) {}
+
   /** The context of {@link #onDeadline} in this batch. */
   static MessageContext contextIn(MessageContext.BatchContext batch) {
     return new MessageContext(batch, new UUID(0, 0), 0, 0, POSITION);

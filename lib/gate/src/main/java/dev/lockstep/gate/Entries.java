@@ -33,6 +33,7 @@ final class Entries {
           "onUpgrade",
           "migrate",
           "onDeadline",
+          "onTimeSetBack",
           "nextDeadlineMicros");
   private static final Set<String> CHECKPOINTS = Set.of("snapshot", "restore", "onStoreRestored");
   private static final Pattern NAMED_TYPE = Pattern.compile("L([^;<:]+)[;<]");

@@ -62,7 +62,9 @@ public record Condition(Code code, String message) {
     QUOTA_NEAR(
         Severity.WARNING, "Delete data, or raise the quota with the service's 'quota' command."),
     STORE_TOO_LARGE(Severity.WARNING, "Add space, or lower the quota."),
-    TIME_AHEAD(Severity.WARNING, "Nothing. The group's time converges by itself."),
+    TIME_AHEAD(
+        Severity.DEGRADED,
+        "Check the clocks. If they are right, set the time back with 'lockstep view correct-time DIR'."),
     RESULTS_VARY(Severity.WARNING, "Make the service deterministic, or implement VaryingReplies."),
     CERTIFICATE_EXPIRING(Severity.WARNING, "Renew it with 'lockstep client-cert'."),
     SERVICE_WARNING(Severity.WARNING, "See that application's page of the manual."),

@@ -7,6 +7,8 @@ import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.port.Delivery;
+import dev.lockstep.protocol.rules.DeliveryRule;
+import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import java.nio.ByteBuffer;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -34,11 +37,13 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class KeyTable {
+  /** For so long after a key's first execution, a client may send it again. */
   private static final long KEPT_MICROS = TimeUnit.MINUTES.toMicros(10);
 
-  /** The most that a key ages between two batches, so that it outlasts an outage. */
+  /** Under version 3 of the rules: the most that a key ages between two batches. */
   private static final long STEP_MICROS = TimeUnit.MINUTES.toMicros(1);
 
+  /** Under version 3 of the rules. */
   private static final long LONGEST_MICROS = TimeUnit.DAYS.toMicros(1);
 
   /** What an entry takes on the heap, besides its reply. */
@@ -88,6 +93,7 @@ final class KeyTable {
    */
   record Claim(boolean isFirst, BiFunction<byte[], Boolean, byte[]> reply) {}
 
+  private final DeliveryRule rule;
   private final Map<Id, Entry> byId = new HashMap<>();
   private final Deque<Entry> byAge = new ArrayDeque<>();
   private final Map<UUID, Long> clientBytes = new HashMap<>();
@@ -101,6 +107,10 @@ final class KeyTable {
   /** 0 under rules without keys. */
   private long capacity;
 
+  KeyTable(DeliveryRule rule) {
+    this.rule = rule;
+  }
+
   /** Before the commands of each batch. */
   void begin(Delivery delivery) {
     View view = delivery.view();
@@ -110,11 +120,28 @@ final class KeyTable {
             : Math.min(MOST_BYTES, view.limits().replyCacheBytes());
     Undo undo = new Undo(delivery.instance(), time, age, new ArrayList<>(), new ArrayList<>());
     undelivered.add(undo);
-    age += Math.max(0, Math.min(STEP_MICROS, delivery.timestampMicros() - time));
+    long before = time;
     time = delivery.timestampMicros();
-    while (!byAge.isEmpty()
-        && (age - byAge.getFirst().born > KEPT_MICROS
-            || time - byAge.getFirst().time > LONGEST_MICROS)) {
+    if (view != null && rule.keysOutlastSessions(view)) {
+      age += rule.sessionTimeStep(before, time);
+      expire(entry -> outlivedSessions(age - entry.born - KEPT_MICROS, view.limits()), undo);
+    } else {
+      age += Math.max(0, Math.min(STEP_MICROS, time - before));
+      expire(entry -> age - entry.born > KEPT_MICROS || time - entry.time > LONGEST_MICROS, undo);
+    }
+  }
+
+  /**
+   * Whether an attempt that was sent so long ago can no longer be executed. A late copy of its OPEN
+   * can renew its session until the OPEN's deadline, and the session's timeout runs from there.
+   */
+  private static boolean outlivedSessions(long micros, Limits limits) {
+    return micros > limits.openBoundMicros()
+        && micros - limits.openBoundMicros() > limits.sessionTimeoutMicros();
+  }
+
+  private void expire(Predicate<Entry> isOver, Undo undo) {
+    while (!byAge.isEmpty() && isOver.test(byAge.getFirst())) {
       undo.expired.add(forget(byAge.removeFirst()));
     }
   }

@@ -10,6 +10,7 @@ import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.replica.checkpoint.HostPart;
+import dev.lockstep.protocol.rules.DeliveryRule;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ServiceWork.Batch;
 import dev.lockstep.replica.ServiceWork.Begun;
@@ -109,7 +110,7 @@ final class ServiceExecutor {
   private final ReadQueue reads = new ReadQueue(accounts, results::add);
 
   private final TentativeBatches tentative;
-  private final KeyTable keys = new KeyTable();
+  private KeyTable keys = new KeyTable(DeliveryRule.STANDARD);
   final VersionInForce inForce = new VersionInForce();
   private final MigrationUndo migrationUndo;
   private final Environment environment;
@@ -178,6 +179,11 @@ final class ServiceExecutor {
   /** Set it before the start. */
   void setTimer(ServiceTimer own) {
     timer = own;
+  }
+
+  /** Set it before the start. */
+  void setKeys(KeyTable own) {
+    keys = own;
   }
 
   /** Set it before the start. */
@@ -498,6 +504,7 @@ final class ServiceExecutor {
   private BatchExecution begin(Delivery delivery) {
     listener.beforeBatch(delivery);
     effects.begin(delivery);
+    long setBack = last.timestampMicros() - delivery.timestampMicros();
     last = BatchExecution.contextOf(delivery);
     last =
         last.withServiceVersion(
@@ -507,7 +514,7 @@ final class ServiceExecutor {
     }
     keys.begin(delivery);
     BatchOutbox outbox = new BatchOutbox();
-    timer.fire(last, outbox, marker, failures);
+    timer.fire(last, setBack, outbox, marker, failures);
     BiConsumer<MessageContext, Throwable> onThrow = failures::onException;
     return new BatchExecution(
         delivery,

@@ -38,9 +38,14 @@ final class ServiceTimer {
     return wanted;
   }
 
-  /** Before the commands of a batch. */
+  /**
+   * Before the commands of a batch.
+   *
+   * @param setBackMicros positive if its time is before that of the last one
+   */
   void fire(
       MessageContext.BatchContext batch,
+      long setBackMicros,
       BatchOutbox outbox,
       CommandMarker marker,
       ServiceFailures failures) {
@@ -51,6 +56,9 @@ final class ServiceTimer {
     failed = false;
     marker.enter(context, 1);
     try {
+      if (setBackMicros > 0) {
+        service.onTimeSetBack(setBackMicros, context);
+      }
       if (service.nextDeadlineMicros() <= batch.timestampMicros()) {
         outbox.begin(context);
         service.onDeadline(context, outbox);

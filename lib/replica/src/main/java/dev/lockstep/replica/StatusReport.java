@@ -5,6 +5,7 @@ import dev.lockstep.network.wire.ProgressQuery;
 import dev.lockstep.protocol.replica.CoreStatus;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.replica.transfer.TransferStatus;
+import dev.lockstep.protocol.rules.DeliveryRule;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.RunningCommand;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -264,10 +265,11 @@ final class StatusReport {
           + (core.view().byzantine() ? "lead or vote" : "lead");
     }
     long ahead = core.timeAheadMicros();
-    return ahead <= core.view().limits().clockBoundMicros()
+    // The clocks soon make up a smaller lead.
+    return ahead <= DeliveryRule.STANDARD.leapMicros(core.view().limits()) / 2
         ? null
         : "the group's time is "
             + ahead / 1_000_000
-            + " s ahead of its clock, since clocks were wrong; this corrects itself";
+            + " s ahead of its clock, since clocks were or are wrong";
   }
 }

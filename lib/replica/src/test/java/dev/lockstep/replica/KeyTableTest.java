@@ -10,6 +10,7 @@ import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.port.Delivery;
+import dev.lockstep.protocol.rules.DeliveryRule;
 import dev.lockstep.protocol.view.View;
 import java.util.Arrays;
 import java.util.List;
@@ -23,7 +24,7 @@ class KeyTableTest {
   private static final View SECOND =
       ClusterConfig.builder("keys").local(ClusterKeys.generate(1)).build().view();
 
-  private KeyTable table = new KeyTable();
+  private KeyTable table = new KeyTable(DeliveryRule.STANDARD);
   private View view = SECOND.withRulesVersion(3);
   private long instance;
   private long time = 1000 * MINUTE;
@@ -62,7 +63,7 @@ class KeyTableTest {
     batch(1, "k");
     for (int minute = 1; minute <= 10; minute++) {
       byte[] stored = table.fix().get();
-      table = new KeyTable();
+      table = new KeyTable(DeliveryRule.STANDARD);
       table.restore(stored);
       assertThat(batch(minute == 5 ? 300 * MINUTE : MINUTE, "k"))
           .isEqualTo(KeyedCommand.Status.REPEATED);
@@ -106,5 +107,20 @@ class KeyTableTest {
     begin(1);
     assertThat(table.claim(ONE, KeyedCommand.of("k", new byte[0], new byte[0]))).isNull();
     assertThat(table.fix().get()).isEmpty();
+  }
+
+  @Test
+  void keyOutlastsTheSessionOfAnAttemptWhateverTheClocksDo() throws DecodeException {
+    view = SECOND.withRulesVersion(4);
+    batch(1, "k");
+    // Ten minutes in which to send it, one to renew its session, and ten until that expires.
+    for (int second = 1; second <= 21 * 60; second++) {
+      byte[] stored = table.fix().get();
+      table.restore(stored);
+      long later = second == 5 ? 500_000 * MINUTE : MINUTE;
+      assertThat(batch(later, "k")).isEqualTo(KeyedCommand.Status.REPEATED);
+    }
+    assertThat(batch(-500_000 * MINUTE, "k")).isEqualTo(KeyedCommand.Status.REPEATED);
+    assertThat(batch(1, "k")).isEqualTo(KeyedCommand.Status.FIRST);
   }
 }

@@ -15,6 +15,7 @@ final class TimerQueue {
   private static final byte[] BACKLOG = StoreLayout.BACKLOG.prefix("");
   private static final long UNKNOWN = -1;
   private static final long NO_BACKLOG = 0;
+  private static final int PER_SCAN = 1024;
 
   private final SortedStore store;
 
@@ -88,6 +89,28 @@ final class TimerQueue {
     store.put(timer, StoreLayout.bytes(micros));
     store.put(queued(micros, timer), new byte[0]);
     next = Math.min(next, micros);
+  }
+
+  /** Makes every timer earlier. They keep their order, so each portion begins behind the last. */
+  void moveBack(long micros) {
+    List<byte[]> portion = new ArrayList<>();
+    byte[] from = PREFIX;
+    do {
+      portion.clear();
+      store.scan(
+          from,
+          queued(TimedService.NEVER, new byte[0]),
+          (key, value) -> portion.add(key.clone()) && portion.size() < PER_SCAN);
+      for (byte[] key : portion) {
+        byte[] timer = Arrays.copyOfRange(key, PREFIX.length + Long.BYTES, key.length);
+        set(timer, Math.max(1, timeOf(timer) - micros));
+        from = Arrays.copyOf(key, key.length + 1);
+      }
+    } while (portion.size() == PER_SCAN);
+    if (hasBacklog()) {
+      backlog = Math.max(1, backlog - micros);
+      store.put(BACKLOG, StoreLayout.bytes(backlog));
+    }
   }
 
   boolean cancel(byte[] timer) {

@@ -301,6 +301,13 @@ public abstract class TypedService extends StoredService
     timers.fireDue(outbox);
   }
 
+  /** Moves all timers back too, so each keeps the time that it has left. */
+  @Override
+  public final void onTimeSetBack(long micros, MessageContext context) {
+    scope.begin(context, context.serviceVersion(), false);
+    scope.timers.moveBack(micros);
+  }
+
   /** An override must call this, or the managers cannot set the quota. */
   @Override
   public void setApprovals(Approvals approvals) {

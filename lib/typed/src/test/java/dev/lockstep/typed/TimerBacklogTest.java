@@ -181,4 +181,23 @@ class TimerBacklogTest {
     assertThat(TypedClient.of(Leases.class, contexts.invoker(service)).service().ended())
         .isEqualTo(LEASES);
   }
+
+  @Test
+  void timersKeepWhatTheyHaveLeftWhenTheTimeIsSetBack() {
+    fire(4);
+    order("grant " + 3 * LEASES);
+    long due = service.nextDeadlineMicros();
+    long back = 1_000_000;
+    MessageContext.BatchContext batch = contexts.ordered().batch();
+    service.onTimeSetBack(back, TimedService.contextIn(batch));
+    assertThat(service.nextDeadlineMicros()).isEqualTo(due - back);
+
+    pushed.clear();
+    clock.advance(Duration.ofMillis(8_500));
+    fire(3);
+    assertThat(pushed).isEmpty();
+    clock.advance(Duration.ofSeconds(1));
+    fire(3);
+    assertThat(pushed).hasSize(3 * LEASES);
+  }
 }

@@ -112,7 +112,8 @@ abstract class AllFacts {
           Set<Bytes> revoked = views.revoked(instance);
           return !revoked.isEmpty() && revoked.contains(client.bytes());
         });
-    deadline = new ServiceDeadline(clock, sessions::timeMicros);
+    sessions.time().follow(views::at);
+    deadline = new ServiceDeadline(clock, sessions.time());
     held = new ReplyCache(view.limits());
     schedule =
         new CheckpointSchedule(

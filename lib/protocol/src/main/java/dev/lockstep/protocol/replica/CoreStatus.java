@@ -18,7 +18,7 @@ import dev.lockstep.protocol.view.View;
  *     this replica neither proposes nor judges what is proposed (RULES 7)
  * @param timeAheadMicros how far the group's time is ahead of its wall clock; negative if it is
  *     behind, as it is when nothing was decided for a while. More than the clock bound means that
- *     clocks were wrong: see {@link dev.lockstep.protocol.rules.DeliveryRule#deliveredTime}
+ *     clocks were wrong: see {@link dev.lockstep.protocol.state.GroupTime}
  * @param pendingRequests requests that wait for their delivery
  * @param openInstances instances above the last delivered one of which something is held
  * @param transfer how far it is in taking the state of others

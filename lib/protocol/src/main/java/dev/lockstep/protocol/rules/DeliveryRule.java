@@ -1,5 +1,9 @@
 package dev.lockstep.protocol.rules;
 
+import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.View;
+
 /** What delivery decides about sequences and about ordered time (RULES 7, 9, 10). */
 public interface DeliveryRule {
   DeliveryRule STANDARD = new DeliveryRule() {};
@@ -52,11 +56,12 @@ public interface DeliveryRule {
    * @return microseconds
    */
   default long sessionTimeStep(long previousTime, long time) {
-    return Math.min(time - previousTime, SESSION_TIME_STEP_MICROS);
+    return Math.max(0, Math.min(time - previousTime, SESSION_TIME_STEP_MICROS));
   }
 
   /**
-   * Ordered time of an instance, in microseconds: strictly increasing (RULES 7).
+   * Ordered time of an instance before version 4 of the rules, in microseconds: strictly increasing
+   * (RULES 7).
    *
    * <p>Usually that is the proposed one. Clocks that were wrong together may have brought the
    * group's time far ahead of what is proposed since: then it goes on at half the speed of what is
@@ -78,6 +83,24 @@ public interface DeliveryRule {
    */
   default boolean isFarAhead(long groupMicros, long proposed) {
     return groupMicros - proposed > FAR_AHEAD_MICROS;
+  }
+
+  /** Whether a time that is ahead keeps the clocks' speed, until the managers correct it (F96). */
+  default boolean keepsSpeed(View view) {
+    return view.rulesVersion() >= RulesVersion.FOURTH;
+  }
+
+  /**
+   * Proposed times that differ by more than this come from clocks that were set. It is well above
+   * the range in which voters let a leader choose, so a Byzantine one cannot feign that.
+   */
+  default long leapMicros(Limits limits) {
+    return FAR_AHEAD_MICROS + 3 * Math.min(limits.clockBoundMicros(), Long.MAX_VALUE / 8);
+  }
+
+  /** Whether idempotency keys age by the sessions' clock, and outlast them (RULES 57, F97). */
+  default boolean keysOutlastSessions(View view) {
+    return view.rulesVersion() >= RulesVersion.FOURTH;
   }
 
   /** Whether so many sessions or OPENs leave room only for clients that have few. */

@@ -39,7 +39,8 @@ public final class Lookahead {
    * @param before the clocks after the last batch that was added; null if none is undelivered
    */
   public @Nullable Time predict(Batch batch, List<Request> bodies, @Nullable Time before) {
-    Time after = sessions.timeAfterOrNull(before, batch.header().timestampMicros());
+    Time after =
+        sessions.timeAfterOrNull(before, batch.instance(), batch.header().timestampMicros());
     Map<Long, Long> within = new HashMap<>();
     for (int i = 0; after != null && i < bodies.size(); i++) {
       Reference reference = batch.references().get(i);

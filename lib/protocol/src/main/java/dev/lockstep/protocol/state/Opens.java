@@ -69,15 +69,22 @@ final class Opens<T> {
     byDeadline.add(entry);
   }
 
-  /** Forgets those whose deadline is past. */
-  void forget(long timeMicros, Consumer<T> forgotten) {
+  /** Forgets those whose deadline is past, or beyond the bound because the time was set back. */
+  void forget(long timeMicros, long boundMicros, Consumer<T> forgotten) {
     while (!byDeadline.isEmpty() && byDeadline.first().deadlineMicros < timeMicros) {
-      Entry<T> entry = byDeadline.pollFirst();
-      byKey.remove(entry.key);
-      countByClient.computeIfPresent(
-          entry.key.client, (client, count) -> count == 1 ? null : count - 1);
-      forgotten.accept(entry.value);
+      forgotten.accept(remove(byDeadline.first()));
     }
+    while (!byDeadline.isEmpty() && byDeadline.last().deadlineMicros - timeMicros > boundMicros) {
+      forgotten.accept(remove(byDeadline.last()));
+    }
+  }
+
+  private T remove(Entry<T> entry) {
+    byDeadline.remove(entry);
+    byKey.remove(entry.key);
+    countByClient.computeIfPresent(
+        entry.key.client, (client, count) -> count == 1 ? null : count - 1);
+    return entry.value;
   }
 
   void clear() {

@@ -85,7 +85,7 @@ public final class ReplyCache implements ReplicatedPart {
     }
     lastInstance = effects.instance();
     timeMicros = effects.timeMicros();
-    opens.forget(timeMicros, opened -> release(opened.full));
+    opens.forget(timeMicros, limits.openBoundMicros(), opened -> release(opened.full));
     Iterator<ServiceResult> nextResult = results.iterator();
     List<Answer> answers = new ArrayList<>(effects.effects().size());
     for (Effects.Effect effect : effects.effects()) {

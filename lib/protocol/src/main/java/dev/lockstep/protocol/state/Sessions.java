@@ -41,10 +41,7 @@ public final class Sessions implements ReplicatedPart {
   private final LiveSessions sessions;
   private final Opens<Long> opens = new Opens<>();
   private long lastInstance;
-  private long timeMicros;
-
-  /** The highest time proposed since {@link #timeMicros} is far ahead of it, else 0 (F23). */
-  private long paceMicros;
+  private final GroupTime time;
 
   /** The clock by which sessions expire: ordered time without its leaps (RULES 9, F12). */
   private long sessionTimeMicros;
@@ -68,6 +65,7 @@ public final class Sessions implements ReplicatedPart {
     }
     this.limits = limits;
     this.rule = rule;
+    time = new GroupTime(rule);
     sessions =
         new LiveSessions(
             limits.sessions(),
@@ -110,18 +108,16 @@ public final class Sessions implements ReplicatedPart {
     for (int i = 0; i < references.size(); i++) {
       effects.add(apply(i, references.get(i), bodies.get(i), batch.header(), ended));
     }
-    return new Effects(lastInstance, timeMicros, effects, ended, sessions.trim());
+    return new Effects(lastInstance, time.micros(), effects, ended, sessions.trim());
   }
 
   private void advanceTime(Batch batch, List<Long> ended) {
-    long proposed = batch.header().timestampMicros();
-    long time = rule.deliveredTime(timeMicros, proposed, paceMicros);
-    paceMicros = rule.isFarAhead(timeMicros, proposed) ? Math.max(paceMicros, proposed) : 0;
-    sessionTimeMicros += rule.sessionTimeStep(timeMicros, time);
-    timeMicros = time;
+    long before = time.micros();
+    time.advance(batch.instance(), batch.header().timestampMicros());
+    sessionTimeMicros += rule.sessionTimeStep(before, time.micros());
     lastInstance = batch.instance();
     ended.addAll(sessions.expire(sessionTimeMicros - limits.sessionTimeoutMicros()));
-    opens.forget(timeMicros, session -> {});
+    opens.forget(time.micros(), limits.openBoundMicros(), session -> {});
   }
 
   private Effects.Effect apply(
@@ -153,7 +149,7 @@ public final class Sessions implements ReplicatedPart {
       return Effects.Effect.of(index, reference, Verdict.CLOSED);
     }
     SystemOperation operation = operations.getOrDefault(body.kind(), SystemOperation.NOTHING);
-    Bytes result = operation.execute(body, header, timeMicros);
+    Bytes result = operation.execute(body, header, time.micros());
     return Effects.Effect.done(index, reference, result);
   }
 
@@ -179,7 +175,7 @@ public final class Sessions implements ReplicatedPart {
       return Effects.Effect.of(index, reference, Verdict.EXPIRED);
     }
     // Not past its deadline, so the difference is not negative and cannot overflow.
-    if (open.deadlineMicros() - timeMicros > limits.openBoundMicros()) {
+    if (open.deadlineMicros() - time.micros() > limits.openBoundMicros()) {
       return Effects.Effect.of(index, reference, Verdict.REFUSED);
     }
     ClientId client = reference.client();
@@ -286,16 +282,17 @@ public final class Sessions implements ReplicatedPart {
     return known == null || !known.client.equals(client) ? -1 : known.executed.last();
   }
 
-  /** The clocks after a batch that follows these, or the delivered state; null if far ahead. */
-  Lookahead.Time timeAfterOrNull(Lookahead.Time beforeOrNull, long proposed) {
+  /** The clocks after a batch that follows these, or the delivered state; null if ahead. */
+  Lookahead.Time timeAfterOrNull(Lookahead.Time beforeOrNull, long instance, long proposed) {
     Lookahead.Time before =
-        beforeOrNull == null ? new Lookahead.Time(timeMicros, sessionTimeMicros) : beforeOrNull;
-    if (rule.isFarAhead(before.timeMicros(), proposed)) {
-      return null;
-    }
-    long time = rule.deliveredTime(before.timeMicros(), proposed, 0);
-    return new Lookahead.Time(
-        time, before.sessionTimeMicros() + rule.sessionTimeStep(before.timeMicros(), time));
+        beforeOrNull == null ? new Lookahead.Time(time.micros(), sessionTimeMicros) : beforeOrNull;
+    long pace = beforeOrNull == null ? time.pace() : 0;
+    GroupTime.Reading after =
+        time.after(new GroupTime.Reading(before.timeMicros(), pace), instance, proposed);
+    long step = rule.sessionTimeStep(before.timeMicros(), after.micros());
+    return after.pace() != 0
+        ? null
+        : new Lookahead.Time(after.micros(), before.sessionTimeMicros() + step);
   }
 
   /** As {@link #lastExecuted}, but -1 too if the session may expire or be revoked by then. */
@@ -308,9 +305,14 @@ public final class Sessions implements ReplicatedPart {
     return lives ? session.executed.last() : -1;
   }
 
+  /** The group's time, which advances with each delivery. */
+  public GroupTime time() {
+    return time;
+  }
+
   /** Ordered time of the last delivered instance. */
   public long timeMicros() {
-    return timeMicros;
+    return time.micros();
   }
 
   /** The same of a {@link #snapshot}. */
@@ -342,7 +344,7 @@ public final class Sessions implements ReplicatedPart {
    */
   public Digest hash() {
     Encoder out = new Encoder(64 + sessions.count() * Digest.BYTES).label("LOCKSTEP-SESSIONS");
-    out.i64(lastInstance).i64(timeMicros).i64(paceMicros).i64(sessionTimeMicros);
+    out.i64(lastInstance).i64(time.micros()).i64(time.pace()).i64(sessionTimeMicros);
     out.i32(sessions.count());
     sessions.all().forEach(session -> out.digest(session.summary()));
     out.i32(opens.count());
@@ -370,7 +372,7 @@ public final class Sessions implements ReplicatedPart {
   @Override
   public Bytes snapshot() {
     Encoder out = new Encoder(64 + sessions.count() * 128).u8(VERSION);
-    out.i64(lastInstance).i64(timeMicros).i64(paceMicros).i64(sessionTimeMicros);
+    out.i64(lastInstance).i64(time.micros()).i64(time.pace()).i64(sessionTimeMicros);
     out.i32(sessions.count());
     sessions.all().forEach(session -> session.encodeTo(out));
     out.i32(opens.count());
@@ -389,7 +391,7 @@ public final class Sessions implements ReplicatedPart {
   /** What the reply cache of the same instance must have too. */
   @Override
   public Digest spineOrNull() {
-    Encoder out = new Encoder(4096).i64(timeMicros);
+    Encoder out = new Encoder(4096).i64(time.micros());
     List<LiveSession> byId = new ArrayList<>(sessions.count());
     sessions.all().forEach(byId::add);
     byId.sort(Comparator.comparingLong(session -> session.id));
@@ -408,8 +410,7 @@ public final class Sessions implements ReplicatedPart {
     Decoder in = new Decoder(snapshot.array(), CodecLimits.DEFAULTS);
     checkVersion(in);
     lastInstance = in.i64();
-    timeMicros = in.i64();
-    paceMicros = in.i64();
+    time.set(lastInstance, new GroupTime.Reading(in.i64(), in.i64()));
     sessionTimeMicros = in.i64();
     if (lastInstance < 0) {
       throw in.refuse("instance " + lastInstance);
@@ -468,7 +469,7 @@ public final class Sessions implements ReplicatedPart {
   }
 
   private boolean isPastDeadline(OpenSession open) {
-    return open.deadlineMicros() < timeMicros;
+    return open.deadlineMicros() < time.micros();
   }
 
   /** The live session of the reference if it belongs to its client, else null. */

@@ -41,7 +41,11 @@ public record Extensions(Map<Key, Integer> values) {
     /** See {@link LeasePolicy}. */
     LEASE_MICROS("lease=", 0),
     /** The version under which the service executes (RULES 49). */
-    SERVICE("service=", 1);
+    SERVICE("service=", 1),
+    /**
+     * How often the managers have corrected the time (RULES 7). From {@link RulesVersion#FOURTH}.
+     */
+    TIME("time=", 0);
 
     private final String label;
     private final int unstated;
@@ -97,10 +101,16 @@ public record Extensions(Map<Key, Integer> values) {
         : new Extensions(Map.of(Key.RULES, RulesVersion.THIRD, Key.SERVICE, version));
   }
 
-  /** The versions of a view, which no later view goes below. */
+  /** The versions and counts of a view, which no later view goes below. */
   public static Extensions versionsOf(View view) {
     return new Extensions(
-        Map.of(Key.RULES, view.rulesVersion(), Key.SERVICE, view.serviceVersion()));
+        Map.of(
+            Key.RULES,
+            view.rulesVersion(),
+            Key.SERVICE,
+            view.serviceVersion(),
+            Key.TIME,
+            view.timeCorrections()));
   }
 
   /** The stated value, or that of a view which states none. */
@@ -145,7 +155,8 @@ public record Extensions(Map<Key, Integer> values) {
       values.put(in.oneOf(Key.values(), "extension"), in.i32());
     }
     Extensions read = new Extensions(values);
-    if (read.get(Key.RULES) < RulesVersion.THIRD || read.get(Key.RULES) > RulesVersion.NEWEST) {
+    int oldest = values.containsKey(Key.TIME) ? RulesVersion.FOURTH : RulesVersion.THIRD;
+    if (read.get(Key.RULES) < oldest || read.get(Key.RULES) > RulesVersion.NEWEST) {
       throw in.refuse("extensions for rules version " + read.get(Key.RULES));
     }
     return read;

@@ -20,7 +20,10 @@ public final class RulesVersion {
   /** The rules of release 509a1a35. They add versions of the service, and idempotency keys. */
   public static final int THIRD = 3;
 
-  /** A failed migration leaves the earlier version in force, and typed services do bounded work. */
+  /**
+   * A failed migration leaves the earlier version in force, typed services do bounded work, a time
+   * that is ahead can be corrected, and idempotency keys outlast sessions.
+   */
   public static final int FOURTH = 4;
 
   /** The newest rules that this release knows. */

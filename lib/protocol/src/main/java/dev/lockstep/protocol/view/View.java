@@ -358,6 +358,11 @@ public record View(
     return Extensions.Key.SERVICE.in(revoked);
   }
 
+  /** How often the managers have corrected the group's time (RULES 7). */
+  public int timeCorrections() {
+    return rulesVersion() < RulesVersion.FOURTH ? 0 : Extensions.Key.TIME.in(revoked);
+  }
+
   /** {@link #revoked} without the {@link Extensions}. */
   public List<Bytes> revokedIdentities() {
     return Extensions.identities(revoked);

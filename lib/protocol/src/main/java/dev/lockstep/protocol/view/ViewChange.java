@@ -227,6 +227,17 @@ public record ViewChange(
             : extensions.and(new Extensions(Map.of(Extensions.Key.RULES, version))));
   }
 
+  /**
+   * A time that is ahead of the clocks goes back to them when the view begins, and so does the
+   * budget for tuning. The rules switch at least to {@link RulesVersion#FOURTH}.
+   */
+  public ViewChange withCorrectedTime() {
+    int count = Extensions.Key.TIME.in(revoked) + 1;
+    return upgraded(extensions.and(new Extensions(Map.of(Extensions.Key.TIME, count))))
+        .withRules(RulesVersion.FOURTH)
+        .withPolicy(limits.policy().tunedUntil(0));
+  }
+
   private ViewChange upgraded(Extensions to) {
     return new ViewChange(
         base, members, learners, faults, limits, managers, leader, revoked, leaderOrder, true, to);

@@ -48,6 +48,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       ViewRevokeCommand.class,
       ViewUpgradeRulesCommand.class,
+      ViewCorrectTimeCommand.class,
       ViewUpgradeServiceCommand.class,
       ViewSetManagersCommand.class,
       ViewReplaceManagerCommand.class,

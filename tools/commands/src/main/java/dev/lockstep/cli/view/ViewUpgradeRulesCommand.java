@@ -15,7 +15,7 @@ import picocli.CommandLine.ParentCommand;
     description = {
       "Switch the group to a later version of the rules. This cannot be undone.",
       "From version 2 on, the managers of the current view, not the founders, set quotas and access"
-          + " rules. Version 3 keeps idempotency keys in the group. Version 4 keeps a service running when its migration fails, and gives typed services a quota. All members and learners must run this release; clients need not."
+          + " rules. Version 3 keeps idempotency keys in the group. Version 4 keeps a service running when its migration fails, gives typed services a quota, keeps keys for longer than sessions, and lets the time be corrected. All members and learners must run this release; clients need not."
     },
     mixinStandardHelpOptions = true)
 @NullMarked

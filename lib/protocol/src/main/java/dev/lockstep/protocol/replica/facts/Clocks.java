@@ -2,6 +2,7 @@ package dev.lockstep.protocol.replica.facts;
 
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.Work;
+import dev.lockstep.protocol.rules.DeliveryRule;
 import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.view.Genesis;
 import dev.lockstep.protocol.view.PeerTable;
@@ -19,6 +20,9 @@ import dev.lockstep.protocol.view.VoteSet;
 public final class Clocks {
   /** What a follower in crash mode allows beyond the clock bound, in microseconds. */
   private static final long CRASH_MODE_SLACK = 10_000_000;
+
+  /** The most that a proposal may be late in Byzantine mode, beyond the clock bound. */
+  private static final long OLDEST_PROPOSAL = DeliveryRule.FAR_AHEAD_MICROS / 2;
 
   private static final class Told {
     boolean known;
@@ -123,7 +127,9 @@ public final class Clocks {
   public boolean accepts(long proposedMicros, long arrivedAt) {
     long own = clock.wall() - (clock.now() - arrivedAt);
     if (!rule.trustsLeadersClock(views.acting())) {
-      return fits(proposedMicros, own);
+      // However long the timeout grows, a leader must not be able to feign a leap of the clocks.
+      long oldest = own - views.newest().limits().clockBoundMicros() - OLDEST_PROPOSAL;
+      return fits(proposedMicros, own) && proposedMicros >= oldest;
     }
     if (fits(proposedMicros, own, CRASH_MODE_SLACK)) {
       return true;

@@ -2,19 +2,22 @@ package dev.lockstep.protocol.replica.facts;
 
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.Timers;
-import java.util.function.LongSupplier;
+import dev.lockstep.protocol.state.GroupTime;
 import org.jspecify.annotations.NullMarked;
 
-/** The time at which the service wants its next batch (RULES 56), in microseconds. */
+/**
+ * When the service, or the group's time itself, needs the next batch (RULES 7, 56), in
+ * microseconds.
+ */
 @NullMarked
 public final class ServiceDeadline {
   private final Clock clock;
-  private final LongSupplier deliveredTime;
+  private final GroupTime time;
   private long deadline = Timers.NEVER;
 
-  public ServiceDeadline(Clock clock, LongSupplier deliveredTime) {
+  public ServiceDeadline(Clock clock, GroupTime time) {
     this.clock = clock;
-    this.deliveredTime = deliveredTime;
+    this.time = time;
   }
 
   public void set(long micros) {
@@ -22,11 +25,11 @@ public final class ServiceDeadline {
   }
 
   /**
-   * Never, once a delivered batch has reached it: the service names the next one when it has
-   * executed that.
+   * The time that the next batch must propose. A deadline no longer counts once a delivered batch
+   * has reached it: the service names the next one when it has executed that.
    */
   public long awaited() {
-    return deadline > deliveredTime.getAsLong() ? deadline : Timers.NEVER;
+    return time.nextBatchAt(deadline > time.micros() ? deadline : Timers.NEVER, clock.wall());
   }
 
   /** The same by the monotonic clock. */

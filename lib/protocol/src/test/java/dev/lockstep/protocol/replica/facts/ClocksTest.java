@@ -104,4 +104,20 @@ class ClocksTest {
     clocks.onTold(2, -1);
     assertThat(clocks.agree()).isTrue();
   }
+
+  @Test
+  void longTimeoutDoesNotLetALeaderFeignALeap() {
+    View view = Views.byzantine(4, 1, 1);
+    clock.set(5_000_000, NOON);
+    Clocks clocks =
+        new Clocks(
+            new Genesis(PartFixture.CLUSTER, view.mode(), view.window()),
+            new ViewHistory(0, view, QuorumRule.STANDARD),
+            clock,
+            new Timeouts(clock, () -> HOUR, 6),
+            work,
+            ProgressRule.STANDARD);
+    assertThat(clocks.accepts(NOON - 29_000_000, clock.now())).isTrue();
+    assertThat(clocks.accepts(NOON - 40_000_000, clock.now())).isFalse();
+  }
 }

@@ -7,15 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.facts.ServiceDeadline;
+import dev.lockstep.protocol.rules.DeliveryRule;
 import dev.lockstep.protocol.rules.ProgressRule;
+import dev.lockstep.protocol.state.GroupTime;
 import dev.lockstep.protocol.view.Views;
 import org.junit.jupiter.api.Test;
 
 /** The timer for a deadline of the service (RULES 56). */
 class DeadlineWatchTest {
   private final PartFixture facts = PartFixture.voting(1, Views.byzantine(4, 1, PartFixture.W));
-  private long deliveredTime;
-  private final ServiceDeadline deadline = new ServiceDeadline(facts.clock, () -> deliveredTime);
+  private final GroupTime time = new GroupTime(DeliveryRule.STANDARD);
+  private final ServiceDeadline deadline = new ServiceDeadline(facts.clock, time);
   private final DeadlineWatch watch =
       new DeadlineWatch(
           facts.clock,
@@ -47,7 +49,7 @@ class DeadlineWatchTest {
   void batchThatReachesTheDeadlineEndsTheWatch() {
     deadline.set(WALL + TIMEOUT);
     pass(TIMEOUT);
-    deliveredTime = WALL + TIMEOUT;
+    time.advance(1, WALL + TIMEOUT);
     pass(30 * TIMEOUT);
     assertThat(facts.suspicions).isEmpty();
   }

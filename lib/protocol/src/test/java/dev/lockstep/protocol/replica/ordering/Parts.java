@@ -10,9 +10,11 @@ import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.facts.ServiceDeadline;
 import dev.lockstep.protocol.replica.facts.Timeouts;
 import dev.lockstep.protocol.replica.kernel.BodyIntake;
+import dev.lockstep.protocol.rules.DeliveryRule;
 import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.RestartRule;
 import dev.lockstep.protocol.rules.ValidityRule;
+import dev.lockstep.protocol.state.GroupTime;
 import dev.lockstep.protocol.view.View;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +96,7 @@ final class Parts {
             facts.voice,
             facts.peers,
             facts.clocks,
-            new ServiceDeadline(facts.clock, () -> 0),
+            new ServiceDeadline(facts.clock, new GroupTime(DeliveryRule.STANDARD)),
             facts.timeouts,
             facts.pool,
             voter,
