@@ -248,7 +248,7 @@ final class ClientSessions {
             .mapToLong(result -> ByteBuffer.wrap(result.array()).getLong())
             .sorted()
             .toArray();
-    int lies = sender.view().faults();
+    int lies = sender.view().byzantine() ? sender.view().faults() : 0;
     if (told.length <= 2 * lies) {
       return false;
     }

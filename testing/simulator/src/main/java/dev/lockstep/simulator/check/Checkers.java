@@ -27,6 +27,7 @@ public final class Checkers {
         new LogChecker(context),
         new ValidityChecker(context),
         new TimeChecker(context),
+        new TimeSpeedChecker(),
         new StateChecker(),
         new RegencyChecker(context),
         new NeedlessChangeChecker(context.settleMicros(), context.changeAllowance()),

@@ -1,6 +1,5 @@
 package dev.lockstep.simulator.check;
 
-import dev.lockstep.histories.KvModel;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Bundle;
@@ -39,7 +38,7 @@ public final class ReplyChecker implements Observer {
 
   private record Executed(Digest request, long instance, Digest result) {}
 
-  private final KvModel service = new KvModel();
+  private final KeyedModel service = new KeyedModel();
   private final Map<Place, Executed> executed = new HashMap<>();
 
   /** Of requests that are said to have expired the lowest instance at which that was said. */

@@ -9,11 +9,13 @@ import dev.lockstep.simulator.Violation;
 import java.util.Arrays;
 
 /**
- * I11: ordered time strictly increases and never runs ahead of all correct clocks by more than the
- * bound. Replicas with wrong clocks do not count, they are among the f.
+ * I11: ordered time strictly increases, unless the managers correct it, and never runs ahead of all
+ * correct clocks by more than the bound. Replicas with wrong clocks do not count, they are among
+ * the f.
  */
 public final class TimeChecker implements Observer {
   private static final long NEVER = Long.MIN_VALUE;
+  private static final long LEAP_MICROS = 60_000_000;
 
   private final CheckContext context;
 
@@ -22,6 +24,11 @@ public final class TimeChecker implements Observer {
 
   private long highestClock = NEVER;
   private long instances;
+  private int corrections;
+
+  /** The highest offset from which a clock has leapt back since the last correction. */
+  private long leftBehind = NEVER;
+
   private long last = NEVER;
   private long limit = NEVER;
 
@@ -42,6 +49,10 @@ public final class TimeChecker implements Observer {
 
   private void clock(long now, int replica, long wallMicros) {
     if (!context.wrongClocks().contains(replica)) {
+      if (offsets[replica] != NEVER && offsets[replica] - (wallMicros - now) > LEAP_MICROS) {
+        // The group's time goes on from there. Each leap may add how late a proposal can be.
+        leftBehind = Math.max(leftBehind, offsets[replica] + LEAP_MICROS);
+      }
       offsets[replica] = wallMicros - now;
       highestClock = Math.max(highestClock, wallMicros);
     }
@@ -52,6 +63,16 @@ public final class TimeChecker implements Observer {
       return;
     }
     instances++;
+    if (delivery.view() != null && delivery.view().timeCorrections() > corrections) {
+      // The time may go back here, and what the clocks showed earlier is no excuse any more.
+      corrections = delivery.view().timeCorrections();
+      highestClock = NEVER;
+      limit = NEVER;
+      last = NEVER;
+      leftBehind = NEVER;
+    } else if (leftBehind != NEVER) {
+      highestClock = Math.max(highestClock, now + leftBehind);
+    }
     // A leader's clock has gone on since it was last reported.
     for (long offset : offsets) {
       if (offset != NEVER) {

@@ -277,7 +277,9 @@ public final class ValidityChecker implements Observer {
     if (before == Long.MIN_VALUE) {
       return time >= proposed;
     }
-    return before - proposed > 60_000_000 ? time > before : time == Math.max(before + 1, proposed);
+    return before - proposed > 60_000_000
+        ? time > before || time == proposed
+        : time == Math.max(before + 1, proposed);
   }
 
   private static void compareDelivery(Delivery delivery, Batch batch, long before) {

@@ -81,4 +81,9 @@ final class PushingService extends SimService implements Replier, TimedService {
   public void onDeadline(MessageContext context, Outbox outbox) {
     state.registers.remove(DEADLINE);
   }
+
+  @Override
+  public void onTimeSetBack(long micros, MessageContext context) {
+    state.registers.computeIfPresent(DEADLINE, (key, deadline) -> deadline - micros);
+  }
 }

@@ -1,10 +1,13 @@
 package dev.lockstep.simulator.mutant;
 
+import dev.lockstep.protocol.rules.DeliveryRule;
 import dev.lockstep.protocol.rules.ProgressRule;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.simulator.plan.Fault;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** Broken rules of deadlines, and of the time that reads see (RULES 56). */
+/** Broken rules of the group's time, deadlines, reads and keys (RULES 7, 56, 57). */
 @NullMarked
 final class TimeMutants {
   private static final String TEST = "ServiceTimeTest";
@@ -44,6 +47,27 @@ final class TimeMutants {
                     return false;
                   }
                 })
-            .onlyIn(TEST, "the simulated results do not depend on the time"));
+            .onlyIn(TEST, "the simulated results do not depend on the time"),
+        Mutants.breaks(
+                "time-at-half-speed", "a time that ran ahead is slow until the clocks catch up")
+            .in(
+                DeliveryRule.class,
+                new DeliveryRule() {
+                  @Override
+                  public boolean keepsSpeed(View view) {
+                    return false;
+                  }
+                })
+            .huntedIn(Mutants.ANY.withFault(Fault.CLOCK_LEAP.label())),
+        Mutants.breaks("keys-age-fast", "idempotency keys age faster than sessions")
+            .in(
+                DeliveryRule.class,
+                new DeliveryRule() {
+                  @Override
+                  public boolean keysOutlastSessions(View view) {
+                    return false;
+                  }
+                })
+            .huntedIn(Mutants.ANY.withFault(Fault.KEY_RETRY.label())));
   }
 }

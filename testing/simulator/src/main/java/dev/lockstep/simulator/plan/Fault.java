@@ -89,7 +89,14 @@ public enum Fault {
   /** The leader is cut off while it holds a lease, and clients go on reading from it. */
   STALE_LEADER("stale-leader"),
   /** Old records and pieces decay on all replicas, so that one good copy of each is left. */
-  DECAY("decay");
+  DECAY("decay"),
+  /** The clocks of one machine, or of all, leap by minutes or years, and return. */
+  CLOCK_LEAP("clock-leap"),
+  /**
+   * A client dies, and another process repeats its keyed call. The clocks leap between the
+   * attempts.
+   */
+  KEY_RETRY("key-retry");
 
   private final String label;
 

@@ -21,7 +21,12 @@ final class FaultDraw {
       EnumSet.of(Fault.ISOLATION, Fault.TRANSFER_CRASH, Fault.LEADERLESS);
 
   private static final Set<Fault> ONCE =
-      EnumSet.of(Fault.LOST_LOCK, Fault.ROLLING_RESTART, Fault.STRANDED, Fault.STALE_LEADER);
+      EnumSet.of(
+          Fault.LOST_LOCK,
+          Fault.ROLLING_RESTART,
+          Fault.STRANDED,
+          Fault.STALE_LEADER,
+          Fault.KEY_RETRY);
 
   /** Those that a run has for good; they count against f, and are drawn with the adversaries. */
   private static final Set<Fault> PERMANENT = EnumSet.of(Fault.WRONG_CLOCK, Fault.GONE);
@@ -55,6 +60,9 @@ final class FaultDraw {
     }
     if (fault == Fault.STRANDED) {
       return restrictions.adversary() == null && !restrictions.changes() ? 3 : 0;
+    }
+    if (fault == Fault.CLOCK_LEAP || fault == Fault.KEY_RETRY) {
+      return 8;
     }
     if (fault == Fault.ROLLING_RESTART) {
       return 12;
@@ -224,6 +232,17 @@ final class FaultDraw {
         targets = correct;
         at = dice.nextLong(healAt / 2);
         until = at + healAt / 2;
+      }
+      case CLOCK_LEAP -> {
+        targets = dice.nextInt(3) == 0 ? one(dice, correct) : correct;
+        amount = TimeDraw.leap(dice);
+      }
+      case KEY_RETRY -> {
+        targets = correct;
+        peers = dice.nextInt(2); // whether the first attempt is delayed
+        at = dice.nextLong(healAt / 4);
+        until = at + healAt / 2;
+        amount = TimeDraw.leap(dice);
       }
       case STRANDED -> {
         at = dice.nextLong(healAt / 8);

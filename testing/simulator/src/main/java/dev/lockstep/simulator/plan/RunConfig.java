@@ -147,9 +147,16 @@ public record RunConfig(
 
   /** Draws a configuration. */
   public static RunConfig draw(long seed, Restrictions restrictions) {
-    return LeaseDraw.apply(
-        StoreDraw.apply(
-            QuietDraw.apply(StrandedDraw.apply(new RunConfigDraw(seed, restrictions).draw()))));
+    return TimeDraw.apply(
+        LeaseDraw.apply(
+            StoreDraw.apply(
+                QuietDraw.apply(
+                    StrandedDraw.apply(new RunConfigDraw(seed, restrictions).draw())))));
+  }
+
+  /** Whether the plan has a fault of this class. */
+  public boolean has(Fault fault) {
+    return faults.stream().anyMatch(each -> each.fault() == fault);
   }
 
   /** Whether the service has a store with rolling checkpoints. */

@@ -15,6 +15,7 @@ import dev.lockstep.simulator.client.ByzantineClient;
 import dev.lockstep.simulator.client.SimManager;
 import dev.lockstep.simulator.machine.Cluster;
 import dev.lockstep.simulator.machine.World;
+import dev.lockstep.simulator.plan.Fault;
 import dev.lockstep.simulator.plan.LeaseDraw;
 import dev.lockstep.simulator.plan.Pace;
 import java.util.ArrayList;
@@ -131,7 +132,9 @@ final class Changes {
       world.saw(new Sighting.Changing(false));
     }
     liars.forEach(ByzantineClient::beforeChange);
-    manager.ask(ViewChange.of(view), two());
+    boolean mayBeAhead =
+        world.config().has(Fault.CLOCK_LEAP) || world.config().has(Fault.KEY_RETRY);
+    manager.ask(mayBeAhead ? ViewChange.of(view).withCorrectedTime() : ViewChange.of(view), two());
   }
 
   /** Under the first rules a faulty leader can put junk first, and is replaced for it. */

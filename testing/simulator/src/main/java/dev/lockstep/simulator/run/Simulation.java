@@ -32,6 +32,7 @@ import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -69,7 +70,8 @@ public final class Simulation {
    */
   public Simulation(RunConfig config, Variant variant, List<Observer> observers, Tracer tracer) {
     this.config = config;
-    cluster = new Cluster(config, variant, observers, tracer);
+    int keyedCallers = config.has(Fault.KEY_RETRY) ? 1 : 0;
+    cluster = new Cluster(config, variant, observers, tracer, Map.of(), keyedCallers);
     world = cluster.world();
     if (config.seed() % 2 != 0) {
       cluster.network().closeLinksOnFaults();
@@ -255,6 +257,8 @@ public final class Simulation {
       case LOST_LOCK -> world.schedule(event.at(), () -> lostLocks.arm(event));
       case STALE_LEADER -> world.schedule(event.at(), staleLeaders::strike);
       case STRANDED -> forTargets(event, node -> node.machine().failInstalls((int) event.amount()));
+      case CLOCK_LEAP -> TimeFaults.leap(cluster, event);
+      case KEY_RETRY -> TimeFaults.retry(cluster, event);
       case ROLLING_RESTART -> RollingRestart.plan(cluster, event);
       default -> {
         if (event.at() >= config.healAt()) {

@@ -14,6 +14,7 @@ import dev.lockstep.simulator.Tracer;
 import dev.lockstep.simulator.Violation;
 import dev.lockstep.simulator.adversary.Adversary;
 import dev.lockstep.simulator.client.ClientNode;
+import dev.lockstep.simulator.client.KeyedCaller;
 import dev.lockstep.simulator.client.SimManager;
 import dev.lockstep.simulator.machine.Cluster;
 import dev.lockstep.simulator.machine.ReplicaNode;
@@ -355,6 +356,11 @@ public final class SimCluster {
     clients.put(name, client);
     node.startScripted();
     return client;
+  }
+
+  /** A client that makes one keyed call from several processes. It takes a raw client's place. */
+  public KeyedCaller keyedCaller() {
+    return new KeyedCaller(group, CLIENTS + rawClients++);
   }
 
   /** A client whose every message is written by the script; may be Byzantine. */
