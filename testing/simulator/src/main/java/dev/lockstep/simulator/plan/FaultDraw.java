@@ -26,6 +26,9 @@ final class FaultDraw {
           Fault.ROLLING_RESTART,
           Fault.STRANDED,
           Fault.STALE_LEADER,
+          Fault.OLD_COPY,
+          Fault.UNCONFIRMED,
+          Fault.HANDOVER,
           Fault.KEY_RETRY);
 
   /** Those that a run has for good; they count against f, and are drawn with the adversaries. */
@@ -56,7 +59,7 @@ final class FaultDraw {
       return restrictions.leases() ? 75 : 0;
     }
     if (fault == Fault.DECAY) {
-      return restrictions.store() ? 35 : 0;
+      return restrictions.store() ? 35 : 12;
     }
     if (fault == Fault.STRANDED) {
       return restrictions.adversary() == null && !restrictions.changes() ? 3 : 0;
@@ -64,7 +67,10 @@ final class FaultDraw {
     if (fault == Fault.CLOCK_LEAP || fault == Fault.KEY_RETRY) {
       return 8;
     }
-    if (fault == Fault.ROLLING_RESTART) {
+    if (fault.isPlot()) {
+      return restrictions.changes() && restrictions.adversary() == null ? 5 : 0;
+    }
+    if (fault == Fault.ROLLING_RESTART || fault == Fault.OLD_COPY) {
       return 12;
     }
     if (fault.isAimedAtChanges()) {
@@ -244,6 +250,12 @@ final class FaultDraw {
         until = at + healAt / 2;
         amount = TimeDraw.leap(dice);
       }
+      case OLD_COPY -> {
+        targets = one(dice, correct);
+        at = dice.nextLong(healAt / 2);
+        until = healAt - timeout;
+      }
+      case UNCONFIRMED, HANDOVER -> targets = everybody;
       case STRANDED -> {
         at = dice.nextLong(healAt / 8);
         amount = between(dice, 1, 2);

@@ -147,11 +147,12 @@ public record RunConfig(
 
   /** Draws a configuration. */
   public static RunConfig draw(long seed, Restrictions restrictions) {
+    RunConfig usual = new RunConfigDraw(seed, restrictions).draw();
     return TimeDraw.apply(
-        LeaseDraw.apply(
-            StoreDraw.apply(
-                QuietDraw.apply(
-                    StrandedDraw.apply(new RunConfigDraw(seed, restrictions).draw())))));
+        PlotDraw.of(usual)
+            .orElseGet(
+                () ->
+                    LeaseDraw.apply(StoreDraw.apply(QuietDraw.apply(StrandedDraw.apply(usual))))));
   }
 
   /** Whether the plan has a fault of this class. */

@@ -1,5 +1,6 @@
 package dev.lockstep.simulator.run;
 
+import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.replica.requests.RequestBudgets;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.Observer;
@@ -54,7 +55,11 @@ public final class Simulation {
   private final LostLocks lostLocks;
   private final StaleLeaders staleLeaders;
   private final List<ByzantineClient> liars = new ArrayList<>();
+  private final List<OldCopyFault> oldCopies = new ArrayList<>();
   private Violation violation;
+
+  /** Null in most runs. */
+  private Plot plot;
 
   /** Null if the group never changes. */
   private Changes changes;
@@ -86,8 +91,16 @@ public final class Simulation {
             (from, to, message) ->
                 changeFaults.onSend(from, to, message) == SimNetwork.Fate.PASS
                         && !staleLeaders.loses(from, to, message)
+                        && !isLostByPlot(from, to, message)
                     ? lostLocks.onSend(from, to, message)
                     : SimNetwork.Fate.DROP);
+  }
+
+  private boolean isLostByPlot(int from, int to, Message message) {
+    return plot != null
+        && !world.isHealed()
+        && Math.max(from, to) < world.replicas()
+        && plot.loses(from, to, message);
   }
 
   /** A run with the standard rules and all checkers. */
@@ -184,6 +197,8 @@ public final class Simulation {
             "STALL", "too many events without an end\n" + Aftermath.describe(cluster));
       }
       world.saw(new Sighting.Ended());
+      world.stopWatching();
+      HealthCheck.run(cluster, clients.get(0));
     } catch (Violation found) {
       violation = found;
       world.trace("world", "VIOLATION " + found.getMessage());
@@ -235,7 +250,7 @@ public final class Simulation {
       liars.add(client);
       client.start();
     }
-    if (config.joiners() > 0) {
+    if (config.joiners() > 0 && config.faults().stream().noneMatch(each -> each.fault().isPlot())) {
       changes = new Changes(cluster, liars, RunConfigDraw.stream(config.seed(), "changes"));
       changes.start();
     }
@@ -259,6 +274,14 @@ public final class Simulation {
       case STRANDED -> forTargets(event, node -> node.machine().failInstalls((int) event.amount()));
       case CLOCK_LEAP -> TimeFaults.leap(cluster, event);
       case KEY_RETRY -> TimeFaults.retry(cluster, event);
+      case OLD_COPY -> oldCopies.add(new OldCopyFault(cluster, event));
+      case UNCONFIRMED, HANDOVER -> {
+        plot =
+            event.fault() == Fault.HANDOVER
+                ? new HandoverPlot(cluster, event)
+                : new UnconfirmedPlot(cluster, event);
+        plot.start();
+      }
       case ROLLING_RESTART -> RollingRestart.plan(cluster, event);
       default -> {
         if (event.at() >= config.healAt()) {
@@ -426,6 +449,7 @@ public final class Simulation {
   private final class Heal implements EventQueue.Event {
     @Override
     public void happen() {
+      oldCopies.forEach(OldCopyFault::strike);
       cluster.heal();
       for (ClientNode client : clients) {
         client.healed();
