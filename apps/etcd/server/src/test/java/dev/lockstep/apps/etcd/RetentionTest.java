@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.api.MessageContext;
 import dev.lockstep.apps.etcd.proto.AlarmMember;
 import dev.lockstep.apps.etcd.proto.AlarmRequest;
 import dev.lockstep.apps.etcd.proto.Command;
@@ -24,6 +25,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -204,5 +206,19 @@ class RetentionTest {
                     .forEach(i -> etcd.kv.put(Requests.put("k" + i, VALUE).build())))
         .hasMessageContaining("space exceeded");
     assertThat(store.service.reclaimsSpace()).isFalse();
+  }
+
+  @Test
+  void compactionGoesOnAfterTheTimeWasSetBack() throws IOException {
+    start("periodic", "100s");
+    long revision = etcd.put(put("k", ""));
+    etcd.put(put("k", ""));
+    MessageContext.BatchContext ahead =
+        new MessageContext.BatchContext(1, 0, 0, Long.MAX_VALUE / 8, 0);
+    store.service.executeOrdered(
+        new byte[][] {{}}, List.of(new MessageContext(ahead, new UUID(0, 1), 1, 1, 0)));
+    store.pass(1);
+    store.pass(101);
+    assertThat(compacted()).isEqualTo(revision + 1);
   }
 }

@@ -114,12 +114,13 @@ final class ChannelSet implements Consortium.Channels {
     }
   }
 
-  /** The group's time alone decides which batches have waited long enough. */
+  /** The group's time alone decides which batches have waited long enough. It may be set back. */
   void cutOverdue(long nowMicros) {
     for (ChannelState channel : channels.values()) {
       if (!channel.cutter.isEmpty()
           && !pause.holds(channel.id())
-          && nowMicros - channel.cutter.firstMicros() >= channel.rules.batchTimeoutMicros()) {
+          && Math.abs(nowMicros - channel.cutter.firstMicros())
+              >= channel.rules.batchTimeoutMicros()) {
         cut(channel);
       }
     }

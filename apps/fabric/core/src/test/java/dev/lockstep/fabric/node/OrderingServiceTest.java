@@ -340,4 +340,12 @@ class OrderingServiceTest {
     assertThat(blocksOfOther).isEqualTo(blocks).hasSize(2);
     assertThat(state(other)).isEqualTo(state(service));
   }
+
+  @Test
+  void aBatchIsCutWhenTheTimeIsSetBack() throws Exception {
+    submit(message(10));
+    nowMicros -= 1000 * TIMEOUT_MICROS;
+    tick();
+    assertThat(sizes()).containsExactly(1);
+  }
 }

@@ -27,7 +27,12 @@ final class AdvisoryLeases {
   /**
    * @param untilMicros ordered time after which it may be taken by another
    */
-  private record Lease(UUID client, long holder, long untilMicros) {}
+  private record Lease(UUID client, long holder, long untilMicros) {
+    /** It is also over if the group's time was set back to before its last renewal. */
+    boolean runsAt(long micros) {
+      return micros <= untilMicros && micros >= untilMicros - SqlCommand.Lock.LEASE_MICROS;
+    }
+  }
 
   private final Map<Long, Lease> byKey = new TreeMap<>();
 
@@ -41,13 +46,13 @@ final class AdvisoryLeases {
     boolean isOwn = lease != null && lease.client.equals(client) && lease.holder == lock.holder();
     if (!isOwn) {
       if (lock.action() != SqlCommand.Lock.Action.TAKE
-          || lease != null && lease.untilMicros >= nowMicros) {
+          || lease != null && lease.runsAt(nowMicros)) {
         return SqlReply.Failed.of(SqlCommand.Lock.NOT_HELD, "the lock is not this session's");
       }
       if (!hasRoom(client)) {
         List<Long> expired =
             byKey.entrySet().stream()
-                .filter(each -> each.getValue().untilMicros < nowMicros)
+                .filter(each -> !each.getValue().runsAt(nowMicros))
                 .map(Map.Entry::getKey)
                 .toList();
         expired.forEach(byKey::remove);

@@ -127,7 +127,7 @@ final class Base {
 
   /** The time since its first command. */
   long ageMicros(long nowMicros) {
-    return log.isEmpty() ? 0 : nowMicros - log.get(0).entry.context.timestampMicros();
+    return log.isEmpty() ? 0 : Math.abs(nowMicros - log.get(0).entry.context.timestampMicros());
   }
 
   /** The state as of the last command. On the service's thread. */

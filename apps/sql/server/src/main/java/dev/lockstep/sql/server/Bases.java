@@ -84,7 +84,12 @@ final class Bases {
     long age = rows > 0 ? current.ageMicros(nowMicros) : 0;
     boolean old = age > AGE_MICROS_MAX;
     pausing = age >= PAUSE_PERIOD_MICROS && age % PAUSE_PERIOD_MICROS < settings.drainMicros();
-    if (((draining || old) && open.isEmpty()) || (draining && nowMicros >= drainUntilMicros)) {
+    // An end that is further off than a whole drain dates from before a correction of the time.
+    boolean isDrained =
+        draining
+            && (nowMicros >= drainUntilMicros
+                || drainUntilMicros - nowMicros > settings.drainMicros());
+    if (((draining || old) && open.isEmpty()) || isDrained) {
       renew(state);
     }
   }

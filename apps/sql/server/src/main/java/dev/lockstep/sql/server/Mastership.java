@@ -47,7 +47,7 @@ final class Mastership {
     Suspicions before = state.suspicions.get(client);
     if (before != null) {
       int doublings = Math.min(before.count() - 1, SUSPICION_DOUBLINGS_MAX);
-      long since = now - before.lastMicros();
+      long since = Math.abs(now - before.lastMicros()); // the time may have been set back
       if (since < SUSPICION_PAUSE_MICROS << doublings) {
         return;
       }

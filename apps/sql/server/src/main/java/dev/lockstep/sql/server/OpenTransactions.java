@@ -83,10 +83,12 @@ final class OpenTransactions {
     List.copyOf(open.keySet()).forEach(this::abandon);
   }
 
-  /** Rolls back those that have been open for too long. */
+  /**
+   * Rolls back those that have been open for too long, or since before a correction of the time.
+   */
   void expire(long nowMicros) {
     for (Open each : List.copyOf(open.values())) {
-      if (nowMicros - each.begunMicros <= settings.transactionMicrosMax()) {
+      if (Math.abs(nowMicros - each.begunMicros) <= settings.transactionMicrosMax()) {
         return; // those behind are younger
       }
       abandon(each.transaction.key());

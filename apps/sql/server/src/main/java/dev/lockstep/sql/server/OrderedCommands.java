@@ -252,7 +252,8 @@ final class OrderedCommands {
   private SqlReply grant(TransactionKey holder, Plan.Circumstances present) {
     if (!database.isPostgresUnderVersion4()) {
       return SqlReply.Failed.of("0A000", "only PostgreSQL changes its schema in transactions");
-    } else if (present.timestampMicros() < state.version4OrNull.nextGrantMicros) {
+    } else if (SchemaLease.isPausedAt(
+        present.timestampMicros(), state.version4OrNull.nextGrantMicros)) {
       return new SqlReply.Deferred();
     }
     state.version4OrNull.grant =

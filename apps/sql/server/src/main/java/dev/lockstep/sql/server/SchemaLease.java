@@ -104,16 +104,25 @@ final class SchemaLease {
         : new SqlReply.Deferred();
   }
 
+  /**
+   * Whether the next grant must wait. One that is further off dates from before a correction of the
+   * time.
+   */
+  static boolean isPausedAt(long nowMicros, long nextGrantMicros) {
+    return nowMicros < nextGrantMicros
+        && nextGrantMicros - nowMicros <= NOTICE_MICROS + TURN_MICROS_MAX;
+  }
+
   boolean noticesWaiter(long nowMicros) {
-    return nowMicros - lastWaitMicros >= NOTICE_MICROS;
+    return Math.abs(nowMicros - lastWaitMicros) >= NOTICE_MICROS;
   }
 
   /** Notes that somebody waits; returns whether they have waited for long enough. */
   boolean expiresByWaiter(long nowMicros) {
     firstWaitMicros = isWanted() ? firstWaitMicros : nowMicros;
-    silentMicros += Math.min(GAP_MICROS_MAX, nowMicros - lastWaitMicros);
+    silentMicros += Math.min(GAP_MICROS_MAX, Math.abs(nowMicros - lastWaitMicros));
     lastWaitMicros = nowMicros;
-    return silentMicros >= SILENCE_MICROS || nowMicros - firstWaitMicros >= WAIT_MICROS;
+    return silentMicros >= SILENCE_MICROS || Math.abs(nowMicros - firstWaitMicros) >= WAIT_MICROS;
   }
 
   boolean isWanted() {

@@ -74,4 +74,10 @@ class AdvisoryLeasesTest {
     assertThat(ReplicatedState.decode(new Base.Head(read, false, false, false), Dialect.H2).version)
         .isEqualTo(9);
   }
+
+  @Test
+  void aLockOfADateThatWasCorrectedIsOver() {
+    ask(ALICE, Action.TAKE, 1, 1000 * LEASE_MICROS);
+    assertThat(ask(BOB, Action.TAKE, 1, 0)).isEqualTo(DONE);
+  }
 }

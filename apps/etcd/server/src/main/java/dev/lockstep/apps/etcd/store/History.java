@@ -49,6 +49,9 @@ final class History {
     if (retention.getMicros() == 0) {
       samples.clear();
     } else {
+      while (!samples.isEmpty() && samples.getLast().micros > nowMicros) {
+        samples.removeLast(); // the group's time was set back
+      }
       while (!samples.isEmpty() && nowMicros - samples.getFirst().micros >= retention.getMicros()) {
         due = samples.removeFirst().revision;
       }
