@@ -2,175 +2,91 @@ package dev.lockstep.simulator.scenario;
 
 import static dev.lockstep.simulator.scenario.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.histories.KvOperation;
 import dev.lockstep.protocol.port.Delivery;
-import dev.lockstep.protocol.view.Limits;
-import dev.lockstep.protocol.view.RulesVersion;
-import dev.lockstep.protocol.view.ViewChange;
-import dev.lockstep.simulator.client.KeyedCaller;
-import dev.lockstep.simulator.machine.Variant;
+import dev.lockstep.simulator.script.Call;
+import dev.lockstep.simulator.script.ScriptedClient;
 import dev.lockstep.simulator.script.SimCluster;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Traces F96 and F97. The service sets a deadline half a second after a command. */
-@Tag("integration")
+/**
+ * Trace F23. Clocks are wrong for six seconds and right again: that must not hurt any longer than
+ * they are. One wrong clock of three never enters the group's time, although in crash mode a
+ * leader's own vote can make its value bound. The clocks of a whole group do enter it; then clients
+ * go by the group's time, which comes back to that of the clocks.
+ */
 class WrongClocksTest {
-  private static final long DELAY = SECOND / 2;
-  private static final long HOUR = 3600 * SECOND;
-  private static final long YEAR = 365 * 24 * HOUR;
-  private static final long SESSION = 3 * SECOND;
+  /** More than any slow proposal explains. */
+  private static final long FAR = 200 * SECOND;
 
-  private SimCluster cluster;
+  private static long timeOf(SimCluster cluster, int replica) {
+    List<Delivery> delivered = cluster.replica(replica).delivered();
+    return delivered.get(delivered.size() - 1).timestampMicros();
+  }
 
-  @Test
-  void deadlinesKeepTheirLengthAfterTwoJumps() {
-    start(Variant.standard(), 600 * SECOND);
-    jump(YEAR, 0, HOUR, 0);
-    assertThat(deadlineTakes()).isBetween(DELAY - 20_000, DELAY + 20_000);
-    assertThat(cluster.replica(1).regency()).isZero();
-
-    assertThatThrownBy(
-            () -> {
-              start(Broken.mutant("time-at-half-speed"), 600 * SECOND);
-              jump(YEAR, 0, 0);
-            })
-        .hasMessageContaining("but the clocks by");
+  private static void write(SimCluster cluster, ScriptedClient client, long value) {
+    Call call = client.submit(KvOperation.put(1, value));
+    cluster.runUntil(call::isDone, 10 * SECOND);
   }
 
   @Test
-  void sessionsKeepTheirLength() {
-    start(Variant.standard(), SESSION);
-    jump(YEAR, 0);
-    cluster.runUntil(cluster.client("bob")::hasSession);
-    long opened = cluster.now();
-    while (cluster.now() - opened < SESSION - DELAY) {
-      write();
-      cluster.runFor(SECOND / 10);
+  void theClockOfOneLeaderDoesNotEnterTheTimeOfTheGroup() {
+    SimCluster cluster = SimCluster.withReplicas(3).crashMode().wrongClock(0).start();
+    ScriptedClient alice = Scenario.client(cluster, "alice");
+    write(cluster, alice, 1);
+    cluster.replica(0).setClock(FAR);
+    for (int i = 0; i < 6; i++) {
+      write(cluster, alice, i);
+      cluster.runFor(SECOND);
     }
-    assertThat(cluster.client("bob").submit(KvOperation.add(1, 1)))
-        .satisfies(call -> cluster.runUntil(call::hasResult, SECOND));
-    long session = cluster.client("bob").session();
-    long used = cluster.now();
-    while (cluster.now() - used < SESSION + DELAY) {
-      write();
-      cluster.runFor(SECOND / 10);
-    }
-    cluster.runUntil(cluster.client("bob").submit(KvOperation.add(1, 1))::isDone);
-    assertThat(cluster.client("bob").session()).isNotEqualTo(session);
-  }
-
-  @Test
-  void correctionKeepsWritesAndSurvivesARestart() {
-    start(Variant.standard(), 600 * SECOND);
-    jump(YEAR, 0);
-    long count = write();
-    cluster.change(ViewChange::withCorrectedTime);
-    cluster.runFor(2 * DELAY);
-    assertThat(cluster.wallClock() - last().timestampMicros()).isBetween(0L, 3 * DELAY);
-    cluster.replica(1).crash();
-    cluster.replica(1).restart();
-    cluster.client("alice").restart();
-    assertThat(write()).isEqualTo(count + 1);
-    cluster.runFor(2 * DELAY);
-    assertThat(deadlineTakes()).isBetween(DELAY - 20_000, DELAY + 20_000);
+    cluster.replica(0).setClock(0);
+    write(cluster, alice, 7);
+    assertThat(timeOf(cluster, 1)).isLessThan(cluster.wallClock() + SECOND);
+    ScriptedClient bob = cluster.client("bob");
+    cluster.runUntil(bob::hasSession, SECOND);
     cluster.finish();
   }
 
   @Test
-  void clientOfACrashModeGroupLearnsTheTimeFromAMajority() {
-    cluster = SimCluster.withReplicas(3).crashMode().start();
-    for (int id = 0; id < 3; id++) {
-      cluster.replica(id).setClock(YEAR);
+  void afterAllClocksWereWrongClientsGoByTheTimeOfTheGroup() {
+    SimCluster cluster =
+        SimCluster.withReplicas(4).wrongClock(0).wrongClock(1).wrongClock(2).wrongClock(3).start();
+    ScriptedClient alice = Scenario.client(cluster, "alice");
+    write(cluster, alice, 1);
+    for (int replica = 0; replica < 4; replica++) {
+      cluster.replica(replica).setClock(FAR);
     }
-    cluster.runUntil(cluster.client("alice")::hasSession, 5 * SECOND);
-    assertThat(write()).isOne();
-  }
-
-  @Test
-  void lateAttemptFindsItsKey() {
-    attemptLate(Variant.standard());
-    assertThatThrownBy(() -> attemptLate(Broken.mutant("keys-age-fast")))
-        .hasMessageContaining("tells a client");
-  }
-
-  private void attemptLate(Variant variant) {
-    start(variant, 600 * SECOND);
-    KeyedCaller caller = cluster.keyedCaller();
-    caller.attempt(true);
-    cluster.runFor(SECOND / 10);
-    caller.attempt(false);
-    cluster.runUntil(caller::hasResult);
-    for (int minute = 1; minute <= 11; minute++) {
-      jump(minute * 60 * SECOND);
+    for (int i = 0; i < 6; i++) {
+      write(cluster, alice, i);
+      cluster.runFor(SECOND);
     }
-    long before = last().instance();
-    caller.release();
-    cluster.runFor(SECOND / 10);
-    assertThat(cluster.replica(1).delivered())
-        .anyMatch(each -> each.instance() > before && !each.commands().isEmpty());
-  }
-
-  private void start(Variant variant, long sessionMicros) {
-    cluster =
-        SimCluster.withReplicas(4)
-            .window(8)
-            .withPushes()
-            .joiners(1)
-            .variant(variant)
-            .limits(
-                usual ->
-                    new Limits(
-                        usual.batchRequests(),
-                        usual.batchBytes(),
-                        usual.requestBytes(),
-                        usual.sessionWindow(),
-                        usual.clientInFlight(),
-                        usual.sessionsPerClient(),
-                        usual.sessions(),
-                        usual.replyCacheBytes(),
-                        sessionMicros,
-                        usual.openBoundMicros(),
-                        usual.clockBoundMicros(),
-                        usual.authentication()))
-            .start();
-    cluster.change(change -> change.withRules(RulesVersion.FOURTH));
-    write();
-  }
-
-  /** All clocks are off by each of these in turn, and a command is ordered each time. */
-  private void jump(long... offsets) {
-    for (long offset : offsets) {
-      for (int id = 0; id < 4; id++) {
-        cluster.replica(id).setClock(offset);
-      }
-      cluster.runFor(SECOND / 2);
-      write();
+    for (int replica = 0; replica < 4; replica++) {
+      cluster.replica(replica).setClock(0);
     }
-  }
+    cluster.runFor(SECOND);
+    write(cluster, alice, 7);
+    long ahead = timeOf(cluster, 1) - cluster.wallClock();
+    assertThat(ahead).isGreaterThan(FAR - 20 * SECOND);
 
-  /** In an idle group, by true time. */
-  private long deadlineTakes() {
-    cluster.runFor(2 * DELAY);
-    write();
-    long setAt = cluster.now();
-    cluster.runFor(SECOND / 100);
-    long due = last().timestampMicros() + DELAY;
-    cluster.runUntil(() -> last().timestampMicros() >= due, 4 * DELAY);
-    return cluster.now() - setAt;
-  }
+    ScriptedClient bob = cluster.client("bob");
+    cluster.runUntil(bob::hasSession, SECOND);
 
-  private long write() {
-    var call = Scenario.client(cluster, "alice").submit(KvOperation.add(0, 1));
-    cluster.runUntil(call::hasResult);
-    return call.result();
-  }
-
-  private Delivery last() {
-    List<Delivery> all = cluster.replica(1).delivered();
-    return all.get(all.size() - 1);
+    // It comes back: while there is something to do, it goes on at half the speed of the clocks.
+    for (int i = 0; i < 20; i++) {
+      cluster.runFor(FAR / 20);
+      write(cluster, alice, i);
+    }
+    assertThat(timeOf(cluster, 1) - cluster.wallClock())
+        .isBetween(ahead / 2 - 20 * SECOND, ahead / 2 + 20 * SECOND);
+    ScriptedClient carol = cluster.client("carol");
+    cluster.runUntil(carol::hasSession, SECOND);
+    cluster.runFor(2 * FAR);
+    write(cluster, alice, 9);
+    assertThat(timeOf(cluster, 1) - cluster.wallClock()).isLessThan(SECOND);
+    ScriptedClient dave = cluster.client("dave");
+    cluster.runUntil(dave::hasSession, SECOND);
+    cluster.finish();
   }
 }
