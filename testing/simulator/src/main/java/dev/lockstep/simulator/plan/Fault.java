@@ -102,6 +102,10 @@ public enum Fault {
    * A member is replaced while too few of the new view have the state, and then another one dies.
    */
   HANDOVER("handover"),
+  /**
+   * A replica is backed up at any moment, and a copy of another one's folder is restored from that.
+   */
+  BACKUP("backup"),
   /** The clocks of one machine, or of all, leap by minutes or years, and return. */
   CLOCK_LEAP("clock-leap"),
   /**

@@ -16,6 +16,7 @@ import dev.lockstep.simulator.check.Checkers;
 import dev.lockstep.simulator.check.Surroundings;
 import dev.lockstep.simulator.client.ByzantineClient;
 import dev.lockstep.simulator.client.ClientNode;
+import dev.lockstep.simulator.machine.BackupFault;
 import dev.lockstep.simulator.machine.Cluster;
 import dev.lockstep.simulator.machine.Decay;
 import dev.lockstep.simulator.machine.EventQueue;
@@ -275,6 +276,7 @@ public final class Simulation {
       case CLOCK_LEAP -> TimeFaults.leap(cluster, event);
       case KEY_RETRY -> TimeFaults.retry(cluster, event);
       case OLD_COPY -> oldCopies.add(new OldCopyFault(cluster, event));
+      case BACKUP -> world.schedule(event.at(), new BackupFault(cluster, event)::strike);
       case UNCONFIRMED, HANDOVER -> {
         plot =
             event.fault() == Fault.HANDOVER
