@@ -50,6 +50,19 @@ class RulesSwitchTest extends GroupTest {
   }
 
   @Test
+  void aCorrectionOfTheTimeNeedsTheFourthRulesAndIsShownToItsSigners() throws IOException {
+    startOne("--rules 3");
+    assertThat(group.refused("view @g correct-time")).contains("upgrade-rules DIR --to 4");
+    group.ok("view @g upgrade-rules --to 4");
+    group.ok("view @g correct-time");
+    group.ok("view @g correct-time --propose @p");
+    assertThat(group.approve("@g", "@p"))
+        .contains("+ corrections of the group's time 2")
+        .doesNotContain("ViewChange");
+    group.ok("view @g submit @p");
+  }
+
+  @Test
   @Tag("slow")
   void anOlderClientUsesANewGroupAndAnOlderReplicaDoesNot() throws Exception {
     assumeTrue(Jvms.hasOlderRelease(), "needs -D" + Jvms.PROPERTY);

@@ -259,6 +259,11 @@ public record ViewChange(
     return Extensions.Key.SERVICE.in(extensions.raise(revoked));
   }
 
+  /** How often the time will have been corrected. A view never goes below its base's count. */
+  public int timeCorrections() {
+    return Extensions.Key.TIME.in(extensions.raise(revoked));
+  }
+
   /** Whether replicas of release 1e4b0723 can read it. */
   public boolean isKnownToAllReleases() {
     return version() <= TIMEOUT_VERSION;

@@ -159,8 +159,10 @@ public record Backup(
    */
   Instant orderedTime() throws IOException {
     AtomicLong micros = new AtomicLong();
+    long checkpoint;
     try (CheckpointReader newest =
         CheckpointStore.readNewest(path.resolve(STATE), cluster.clusterDigest())) {
+      checkpoint = newest == null ? 0 : newest.manifest().instance();
       micros.set(newest == null ? 0 : CheckpointHead.timeMicros(newest.manifest().head()));
     } catch (DecodeException e) {
       throw new IOException("the checkpoint in " + path + " cannot be read", e);
@@ -171,9 +173,11 @@ public record Backup(
               @Override
               public void onEntry(LogReader.Entry entry) {
                 if (entry.record() instanceof Record.Decided decided
+                    && decided.batch().instance() > checkpoint
                     && decided.batch().instance() <= instance
                     && decided.batch().header().view() <= views.newest().id()) {
-                  micros.accumulateAndGet(decided.batch().header().timestampMicros(), Math::max);
+                  // Not the highest, because the time may have been set back.
+                  micros.set(decided.batch().header().timestampMicros());
                 }
               }
 

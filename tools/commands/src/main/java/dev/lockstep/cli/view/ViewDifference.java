@@ -87,6 +87,9 @@ public final class ViewDifference {
     all.add("request-timeout " + ViewReport.requestTimeout(view.limits()));
     all.add("approvals needed " + view.managers().needed());
     all.add("policy " + ViewReport.policy(view.limits().policy()));
+    if (view.timeCorrections() > 0) {
+      all.add("corrections of the group's time " + view.timeCorrections());
+    }
     if (LeasePolicy.of(view) > 0) {
       all.add("lease " + Units.DURATION.format(LeasePolicy.of(view)));
     }
@@ -157,6 +160,9 @@ public final class ViewDifference {
                             : before.limits().policy().tunedUntilMicros()));
     if (after.serviceVersion() > shown.serviceVersion()) {
       shown = shown.withServiceVersion(after.serviceVersion());
+    }
+    if (after.timeCorrections() > shown.timeCorrections()) {
+      shown = shown.withCorrectedTime();
     }
     if (!after.extensions().values().isEmpty()) {
       shown = shown.withRules(after.extensions().get(Extensions.Key.RULES));
