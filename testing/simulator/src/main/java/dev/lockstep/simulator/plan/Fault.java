@@ -105,7 +105,14 @@ public enum Fault {
   /**
    * A replica is backed up at any moment, and a copy of another one's folder is restored from that.
    */
-  BACKUP("backup");
+  BACKUP("backup"),
+  /** The clocks of one machine, or of all, leap by minutes or years, and return. */
+  CLOCK_LEAP("clock-leap"),
+  /**
+   * A client dies, and another process repeats its keyed call. The clocks leap between the
+   * attempts.
+   */
+  KEY_RETRY("key-retry");
 
   private final String label;
 

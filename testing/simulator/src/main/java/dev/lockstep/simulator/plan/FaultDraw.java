@@ -29,7 +29,8 @@ final class FaultDraw {
           Fault.OLD_COPY,
           Fault.BACKUP,
           Fault.UNCONFIRMED,
-          Fault.HANDOVER);
+          Fault.HANDOVER,
+          Fault.KEY_RETRY);
 
   /** Those that a run has for good; they count against f, and are drawn with the adversaries. */
   private static final Set<Fault> PERMANENT = EnumSet.of(Fault.WRONG_CLOCK, Fault.GONE);
@@ -63,6 +64,9 @@ final class FaultDraw {
     }
     if (fault == Fault.STRANDED) {
       return restrictions.adversary() == null && !restrictions.changes() ? 3 : 0;
+    }
+    if (fault == Fault.CLOCK_LEAP || fault == Fault.KEY_RETRY) {
+      return 8;
     }
     if (fault.isPlot()) {
       return restrictions.changes() && restrictions.adversary() == null ? 5 : 0;
@@ -235,6 +239,17 @@ final class FaultDraw {
         targets = correct;
         at = dice.nextLong(healAt / 2);
         until = at + healAt / 2;
+      }
+      case CLOCK_LEAP -> {
+        targets = dice.nextInt(3) == 0 ? one(dice, correct) : correct;
+        amount = TimeDraw.leap(dice);
+      }
+      case KEY_RETRY -> {
+        targets = correct;
+        peers = dice.nextInt(2); // whether the first attempt is delayed
+        at = dice.nextLong(healAt / 4);
+        until = at + healAt / 2;
+        amount = TimeDraw.leap(dice);
       }
       case OLD_COPY -> {
         targets = one(dice, correct);
