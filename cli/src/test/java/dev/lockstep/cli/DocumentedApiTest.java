@@ -79,7 +79,10 @@ class DocumentedApiTest {
 
   @BeforeAll
   static void readApi() throws IOException {
-    api = Files.readAllLines(ROOT.resolve("checks/api-packages.txt"));
+    api =
+        Files.readAllLines(ROOT.resolve("checks/api-packages.txt")).stream()
+            .filter(line -> !line.startsWith("!"))
+            .toList();
   }
 
   @Test

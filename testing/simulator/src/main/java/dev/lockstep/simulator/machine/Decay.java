@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Damage on the disks of several replicas at once (RULES 50, 51). Those that are down lose
  * decisions and pieces of which a replica that runs has a copy, and repair them at their start.
  * Those that run take new checkpoints, while a peer asks for a hash at every instance.
  */
+@NullMarked
 public final class Decay {
   private static final int DAMAGED = 3;
   private static final int QUESTIONS = 40;

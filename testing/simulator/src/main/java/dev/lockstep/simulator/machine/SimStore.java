@@ -5,9 +5,11 @@ import dev.lockstep.storage.rolling.RollingStore;
 import java.util.Arrays;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** The entries that the simulated service keeps in the real {@link RollingStore}. */
+@NullMarked
 final class SimStore {
   private static final int KEYS = 48;
   private static final int WRITES_PER_DELETION = 5;

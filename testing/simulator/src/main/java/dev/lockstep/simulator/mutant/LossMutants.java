@@ -33,6 +33,11 @@ final class LossMutants {
                   public long muteUntil(long highestCertified, int window) {
                     return 0;
                   }
+
+                  @Override
+                  public boolean noticesOldCopy() {
+                    return false; // its own votes would give it away
+                  }
                 })
             .huntedIn(LOSSES),
         breaks(

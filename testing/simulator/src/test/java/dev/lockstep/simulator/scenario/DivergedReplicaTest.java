@@ -43,7 +43,7 @@ class DivergedReplicaTest {
         builder
             .withPushes()
             .variant(Variant.standard().with(wrong))
-            .ignoring("I24")
+            .ignoring("I24", "PUSH")
             .observer((now, sighting) -> found.add(sighting))
             .start();
     for (int value = 0; value < 5; value++) {

@@ -78,7 +78,7 @@ class ManyCallsAtALaggardTest {
       cluster.runFor(5_000);
     }
     List<Message.Reply> opened =
-        client.repliesOf(1).stream().filter(r -> r.outcome() == Outcome.OPENED).toList();
+        client.repliesOf(1).stream().filter(r -> r.outcome() == Outcome.OPENED).distinct().toList();
     for (int i = 0; i < SESSIONS; i++) {
       sessions[i] = ByteBuffer.wrap(opened.get(i).result().array()).getLong();
       place.put(sessions[i], i);

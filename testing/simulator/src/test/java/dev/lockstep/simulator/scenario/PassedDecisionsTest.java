@@ -97,6 +97,7 @@ class PassedDecisionsTest {
     final MessageRule unheard = cluster.drop(said -> said.isTo(B) && tellsOfDecision(said));
     for (int i = deliveredByB; i < WINDOW; i++) {
       calls.add(alice.submit(KvOperation.add(7, 1)));
+      cluster.runFor(3_000); // so that no checkpoint is left out
     }
     cluster.runUntil(() -> cluster.replica(A).lastDelivered() == top, SECOND);
     cluster.runFor(20_000);
