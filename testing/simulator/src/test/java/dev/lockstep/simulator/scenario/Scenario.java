@@ -10,6 +10,8 @@ import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.message.Testimony;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.ReplicaConfig.Budgets;
+import dev.lockstep.simulator.Observer;
+import dev.lockstep.simulator.Sighting;
 import dev.lockstep.simulator.script.Call;
 import dev.lockstep.simulator.script.Envelope;
 import dev.lockstep.simulator.script.ScriptedClient;
@@ -153,6 +155,18 @@ final class Scenario {
         new Batch.Header(
             h.view(), h.instance(), h.timestampMicros() + 1, h.nonceSeed(), regency, h.ancestor()),
         batch.references());
+  }
+
+  /** Collects what replica 0 logs as decided. */
+  static Observer collecting(List<Record.Decided> decisions) {
+    return (now, sighting) -> {
+      if (sighting instanceof Sighting.Persisting seen
+          && seen.replica() == 0
+          && seen.record() instanceof Record.Decided decided
+          && decided.batch().instance() == decisions.size() + 1) {
+        decisions.add(decided);
+      }
+    };
   }
 
   /** The decision that the replica's disk holds, or null. */

@@ -7,9 +7,11 @@ import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.ReplicaConfig.Timing;
 import dev.lockstep.simulator.script.Call;
 import dev.lockstep.simulator.script.SimCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A follower on a slower machine neither slows a busy group nor falls out of it. */
+@Tag("integration")
 class SlowFollowerTest {
   private static final int CLIENTS = 6;
   private static final int IN_FLIGHT = 4;

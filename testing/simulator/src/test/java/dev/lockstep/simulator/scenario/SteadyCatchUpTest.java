@@ -92,6 +92,7 @@ class SteadyCatchUpTest {
     cluster =
         builder
             .unchecked()
+            .observer(Scenario.collecting(decisions))
             .window(8)
             .batchOf(1)
             .checkpoints(800, 1 << 16)
@@ -102,10 +103,7 @@ class SteadyCatchUpTest {
   private void installAState() {
     alice = Scenario.client(cluster, "alice");
     cluster.replica(C).crash();
-    for (int i = 0; i < 2100; i++) {
-      Scenario.serve(cluster, alice, 1);
-      noteDecisions();
-    }
+    Scenario.serve(cluster, alice, 2100);
     cluster.drop(
         said -> {
           if (said.isTo(C) && said.is(Message.ManifestOf.class)) {
@@ -117,13 +115,6 @@ class SteadyCatchUpTest {
         });
     cluster.replica(C).restart();
     cluster.runUntil(() -> count(Event.TRANSFER_INSTALLED) == 1, 5 * SECOND);
-  }
-
-  private void noteDecisions() {
-    Record.Decided next;
-    while ((next = Scenario.decided(cluster, 0, decisions.size() + 1)) != null) {
-      decisions.add(next);
-    }
   }
 
   private void step(boolean underLoad) {
@@ -140,7 +131,6 @@ class SteadyCatchUpTest {
           source, C, new Message.Decision(next.batch(), next.certificate(), next.bodies()));
     }
     cluster.runFor(10_000);
-    noteDecisions();
   }
 
   private long count(Event event) {

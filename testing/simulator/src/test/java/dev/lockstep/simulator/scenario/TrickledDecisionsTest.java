@@ -37,7 +37,7 @@ class TrickledDecisionsTest {
   @ValueSource(longs = {20_000, 35_000, 70_000})
   void theyDoNotPutOffATransfer(long pauseMicros) {
     start(SimCluster.withReplicas(4));
-    serve(1000);
+    Scenario.serve(cluster, alice, 1000);
     cluster.replica(C).restart();
 
     assertThat(isAnsweredDuringTheTrickle(pauseMicros)).isTrue();
@@ -47,7 +47,7 @@ class TrickledDecisionsTest {
   @Test
   void theGroupStallsIfEachOneCountsAsProgress() {
     start(SimCluster.withReplicas(4).variant(Broken.mutant("trickle-is-progress")).unchecked());
-    serve(1000);
+    Scenario.serve(cluster, alice, 1000);
     cluster.replica(C).restart();
 
     assertThat(isAnsweredDuringTheTrickle(35_000)).isFalse();
@@ -56,9 +56,9 @@ class TrickledDecisionsTest {
   @Test
   void theyDoNotKeepAReplicaAtAnOldState() {
     start(SimCluster.withReplicas(4));
-    serve(100);
+    Scenario.serve(cluster, alice, 100);
     final List<Message.ReplicaMessage> oldState = checkpointsOfTheLiar();
-    serve(900);
+    Scenario.serve(cluster, alice, 900);
     liar.lets(any -> false);
     final MessageRule slow = cluster.drop(said -> said.is(Message.Offers.class) && said.from() < D);
     cluster.replica(C).restart();
@@ -82,21 +82,12 @@ class TrickledDecisionsTest {
             .checkpoints(40, 1 << 16)
             .budgets(new Budgets(some.peerRequests(), some.peerBytes(), 1, some.transferBytes()))
             .puppet(D)
+            .observer(Scenario.collecting(decisions))
             .start();
     liar = cluster.puppet(D);
     liar.lets(any -> true);
     alice = Scenario.client(cluster, "alice");
     cluster.replica(C).crash();
-  }
-
-  private void serve(int operations) {
-    for (int i = 0; i < operations; i++) {
-      Scenario.serve(cluster, alice, 1);
-      Record.Decided next;
-      while ((next = Scenario.decided(cluster, 0, decisions.size() + 1)) != null) {
-        decisions.add(next);
-      }
-    }
   }
 
   /** What D would say now to a replica that takes its state, which has two pieces. */
