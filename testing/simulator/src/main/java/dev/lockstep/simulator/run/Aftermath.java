@@ -18,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 /** Watches a run after the network has healed, until all that liveness promises has happened. */
 @NullMarked
 final class Aftermath {
+  /**
+   * A start that repairs its files waits seconds for an answer, whatever the run's timeouts are.
+   */
+  private static final long REPAIR_MICROS = 40_000_000;
+
   private final Cluster cluster;
   private final World world;
   private final RunConfig config;
@@ -31,6 +36,10 @@ final class Aftermath {
   private long finalInstance = -1;
 
   private long finalDeadline;
+
+  /** When the network healed, or a replica was last seen repairing its files. */
+  private long repairedAt;
+
   private boolean finished;
 
   /** Starts to watch. */
@@ -41,6 +50,7 @@ final class Aftermath {
     world = cluster.world();
     config = world.config();
     healedInstance = cluster.decisions();
+    repairedAt = config.healAt();
     lookLater();
   }
 
@@ -55,13 +65,18 @@ final class Aftermath {
   private void look() {
     poll();
     long now = world.now();
+    if (now < config.healAt() + REPAIR_MICROS
+        && members().stream().anyMatch(node -> node.isUp() && !node.isRunning())) {
+      repairedAt = now;
+      finalDeadline = now + config.livenessBound();
+    }
     boolean done = true;
     boolean served = now >= config.calmUntil() && (changes == null || !changes.isChanging());
     for (ClientNode client : clients) {
       done &= client.isDone();
       served &= client.isServed();
       if (client.oldestPending() + config.livenessBound() < now
-          && config.healAt() + config.livenessBound() < now) {
+          && repairedAt + config.livenessBound() < now) {
         throw new Violation(
             "STALL",
             "calls do not complete: " + client.describePending() + "\n" + describe(cluster));
