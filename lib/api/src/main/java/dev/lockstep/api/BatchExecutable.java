@@ -1,6 +1,8 @@
 package dev.lockstep.api;
 
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Executes all commands of a decided batch at once, for services that can do more with many
@@ -19,4 +21,19 @@ public non-sealed interface BatchExecutable extends Executable {
 
   /** As {@link SingleExecutable#executeUnordered}. */
   byte[] executeUnordered(byte[] command, MessageContext context);
+
+  /**
+   * The same, but hands over each reply as soon as it is known. Replicas call this method. Override
+   * it if the replies of a batch may not fit the heap together. A {@link Replier} is then called
+   * for a command before later ones are executed.
+   *
+   * @param replies takes one reply for each command, in their order, before this method returns
+   */
+  default void executeOrdered(
+      byte[][] commands, List<MessageContext> contexts, Consumer<byte[]> replies) {
+    byte[][] all = executeOrdered(commands, contexts);
+    if (all != null) {
+      Arrays.stream(all).forEach(replies);
+    }
+  }
 }

@@ -160,6 +160,25 @@ public record NetworkLimits(
         redialMostMillis);
   }
 
+  /** The same, but what waits to be sent takes about a quarter of this heap at most. */
+  public NetworkLimits withinHeap(long heapBytes) {
+    long frame = outboundFrameBytes + (long) Frames.HEADER_BYTES;
+    return new NetworkLimits(
+        inboundFrameBytes,
+        outboundFrameBytes,
+        Math.max(frame, Math.min(outboundBytes, heapBytes / 8)),
+        Math.max(frame, Math.min(outboundBytesOfAll, heapBytes / 4)),
+        turnMicros,
+        handshakeMillis,
+        idleMillis,
+        unauthenticated,
+        unauthenticatedPerAddress,
+        connections,
+        connectionsPerClient,
+        redialMillis,
+        redialMostMillis);
+  }
+
   /** The same with another number of connections for one client. */
   public NetworkLimits withConnectionsPerClient(int count) {
     return new NetworkLimits(

@@ -12,9 +12,9 @@ import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Delivery;
+import dev.lockstep.protocol.state.BatchResults;
 import dev.lockstep.replica.ServiceWork.Executed;
 import dev.lockstep.storage.CommandMarker;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -51,7 +51,7 @@ final class BatchExecution {
   private String allThrew;
 
   /** One for each request that is done. */
-  private final List<ServiceResult> results;
+  private final BatchResults results;
 
   /** How many more commands than requests were unpacked. */
   private int bundled;
@@ -69,6 +69,9 @@ final class BatchExecution {
   private int first;
 
   private int next;
+
+  /** What the replies so far have left of the room in the current request's result. */
+  private int requestRoom;
 
   /**
    * @param replier may be null
@@ -101,7 +104,7 @@ final class BatchExecution {
     this.onException = onException;
     this.outbox = outbox;
     this.keys = keys;
-    results = new ArrayList<>(requests.size());
+    results = new BatchResults(delivery, resultBytes);
   }
 
   static MessageContext.BatchContext contextOf(Delivery delivery) {
@@ -119,7 +122,7 @@ final class BatchExecution {
   Executed finish() {
     advance(Long.MAX_VALUE);
     times.onExecuted(clock.getAsLong() - beganAt);
-    return new Executed(batch.instance(), results, outbox.pushes());
+    return new Executed(batch.instance(), results.all(), outbox.pushes(), outbox.skipped());
   }
 
   /**
@@ -132,27 +135,47 @@ final class BatchExecution {
     while (results.size() < requests.size()) {
       if (first == commands.length) {
         unpack();
+        if (service instanceof BatchExecutable all) {
+          executeTogether(all);
+          continue;
+        }
       }
       Request request = requests.get(results.size()).request();
       marker.enter(contexts[first], 1);
       for (int end = first + request.commands(); next < end; ) {
         marker.advanceTo(contexts[next].position());
-        byte[] reply = reply(next);
-        replies[next++] = reply;
-        room -= reply == null ? 0 : reply.length;
+        room -= answerNext();
         if (room < 0) {
           marker.leave();
           return room;
         }
       }
+    }
+    marker.leave();
+    return room;
+  }
+
+  /**
+   * Makes the next command's reply, and after a request's last one its result. Returns its length.
+   */
+  private int answerNext() {
+    Delivery.Command current = requests.get(results.size());
+    Request request = current.request();
+    if (next == first) {
+      requestRoom = Bundle.roomForResults(request, resultBytes);
+    }
+    byte[] reply = reply(next);
+    byte[] kept = Bundle.within(reply, requestRoom);
+    requestRoom -= kept == null ? 0 : kept.length;
+    replies[next++] = kept;
+    if (next == first + request.commands()) {
       results.add(hashed(Bundle.result(request, replies, first, resultBytes)));
-      thrown.record(requests.get(results.size() - 1).client(), request, threw);
+      thrown.record(current.client(), request, threw);
       threw.clear();
       Arrays.fill(replies, first, next, null); // long results are not to be held twice
       first = next;
     }
-    marker.leave();
-    return room;
+    return reply == null ? 0 : reply.length;
   }
 
   /** Request by request if the service allows: what is unpacked stays in the processor's cache. */
@@ -177,7 +200,7 @@ final class BatchExecution {
       }
       bundled += each.request().commands() - 1;
     }
-    replies = service instanceof BatchExecutable all ? executeTogether(all) : new byte[size][];
+    replies = new byte[size][];
     first = 0;
     next = 0;
   }
@@ -217,32 +240,41 @@ final class BatchExecution {
     }
   }
 
-  /** Returns as many results as there are commands, whatever the service does. */
-  private byte[][] executeTogether(BatchExecutable all) {
+  /** Answers all commands, however many replies the service gives. */
+  private void executeTogether(BatchExecutable all) {
     claims = new KeyTable.Claim[commands.length];
     Arrays.setAll(claims, this::claim);
-    int[] fresh =
-        IntStream.range(0, commands.length)
-            .filter(i -> claims[i] == null || claims[i].isFirst())
-            .toArray();
-    byte[][] placed = new byte[commands.length][];
-    if (fresh.length == 0) {
-      return placed;
-    }
-    marker.enter(contexts[fresh[0]], fresh.length);
-    try {
-      byte[][] results =
-          all.executeOrdered(
-              IntStream.of(fresh).mapToObj(i -> commands[i]).toArray(byte[][]::new),
-              IntStream.of(fresh).mapToObj(i -> contexts[i]).toList());
-      for (int i = 0; results != null && i < Math.min(results.length, fresh.length); i++) {
-        placed[fresh[i]] = results[i];
+    int[] fresh = IntStream.range(0, commands.length).filter(this::isFresh).toArray();
+    if (fresh.length > 0) {
+      marker.enter(contexts[fresh[0]], fresh.length);
+      try {
+        all.executeOrdered(
+            IntStream.of(fresh).mapToObj(i -> commands[i]).toArray(byte[][]::new),
+            IntStream.of(fresh).mapToObj(i -> contexts[i]).toList(),
+            this::onReply);
+      } catch (Throwable e) {
+        onException.accept(contexts[fresh[0]], e);
+        allThrew = e.getClass().getName();
       }
-    } catch (Throwable e) {
-      onException.accept(contexts[fresh[0]], e);
-      allThrew = e.getClass().getName();
     }
-    return placed;
+    while (next < commands.length) {
+      answerNext();
+    }
+  }
+
+  private boolean isFresh(int i) {
+    return claims[i] == null || claims[i].isFirst();
+  }
+
+  /** A service that takes all commands together has answered the next one that it was given. */
+  private void onReply(byte[] reply) {
+    while (next < commands.length && !isFresh(next)) {
+      answerNext();
+    }
+    if (next < commands.length) {
+      replies[next] = reply;
+      answerNext();
+    }
   }
 
   private byte[] replied(byte[] command, MessageContext context, byte[] result) {

@@ -1,7 +1,9 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.network.ClientConnection;
+import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.protocol.message.Codec;
+import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.replica.RequestIntake.Incoming;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -27,7 +30,29 @@ final class ClientLane {
     Outgoing(ClientConnection connection, Message.ToClient message) {
       this(connection, message, null);
     }
+
+    private int resultBytes() {
+      Message.ToClient plain = message instanceof LeasedReply leased ? leased.reply() : message;
+      return plain instanceof Message.Reply reply && reply.result() != null
+          ? reply.result().length()
+          : 0;
+    }
+
+    /** With the digest in place of a long result, for which the client then asks again. */
+    private Outgoing shortened() {
+      if (resultBytes() <= SHORT_BYTES || DirectQuery.isAnswer(message)) {
+        return this;
+      }
+      Message.Reply reply =
+          message instanceof LeasedReply leased ? leased.reply() : (Message.Reply) message;
+      return new Outgoing(connection, reply.asDigest(), noticeOrNull);
+    }
   }
+
+  /** While results of so many bytes wait for the loop, it is given only short ones. */
+  private static final long QUEUED_BYTES = 32 << 20;
+
+  private static final int SHORT_BYTES = 4 << 10;
 
   private static final long RESUME_MILLIS = 1;
 
@@ -50,6 +75,7 @@ final class ClientLane {
   private final Map<ClientConnection, Long> questionsPaidAt = new HashMap<>();
 
   private final LongSupplier clock;
+  private final AtomicLong queuedBytes = new AtomicLong();
 
   /** What was brought in this turn. */
   private List<Incoming> requests = new ArrayList<>();
@@ -174,9 +200,19 @@ final class ClientLane {
   void post(List<Outgoing> bundle) {
     if (isProtocolLoop) {
       write(bundle);
-    } else {
-      loop.execute(() -> write(bundle));
+      return;
     }
+    List<Outgoing> queued =
+        queuedBytes.get() < QUEUED_BYTES
+            ? bundle
+            : bundle.stream().map(Outgoing::shortened).toList();
+    long bytes = queued.stream().mapToLong(Outgoing::resultBytes).sum();
+    queuedBytes.addAndGet(bytes);
+    loop.execute(
+        () -> {
+          write(queued);
+          queuedBytes.addAndGet(-bytes);
+        });
   }
 
   private void write(List<Outgoing> bundle) {

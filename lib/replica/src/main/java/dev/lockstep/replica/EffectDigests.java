@@ -81,7 +81,7 @@ final class EffectDigests {
             executed.instance(),
             batch,
             repliesVary ? EffectDigest.VARYING : replies,
-            checksum(executed.pushes()),
+            checksum(executed.pushes()) + executed.skippedPushes(),
             takeWrites(),
             stored == null ? EffectDigest.Store.NONE : stored.place()));
     return executed;
@@ -91,11 +91,15 @@ final class EffectDigests {
   private static long checksum(List<ClientPush> pushes) {
     long sum = 0;
     for (ClientPush push : pushes) {
-      long one = Checksums.add(Checksums.START, push.message().payload().array());
-      one = Checksums.add(Checksums.add(one, push.client().high()), push.client().low());
-      sum += Checksums.add(Checksums.add(one, push.message().position()), push.message().index());
+      sum += checksum(push);
     }
     return sum;
+  }
+
+  static long checksum(ClientPush push) {
+    long one = Checksums.add(Checksums.START, push.message().payload().array());
+    one = Checksums.add(Checksums.add(one, push.client().high()), push.client().low());
+    return Checksums.add(Checksums.add(one, push.message().position()), push.message().index());
   }
 
   private long takeWrites() {

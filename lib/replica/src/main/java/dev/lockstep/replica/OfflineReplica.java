@@ -160,7 +160,7 @@ final class OfflineReplica {
           List<Record.Decided> part = LogReplay.readPart(log, next, last);
           executor.hand(
               core.deliver(part).stream().<ServiceWork.Work>map(ServiceWork.Batch::new).toList());
-          await(part.size(), core::onExecuted, watch);
+          await(executor, part.size(), core::onExecuted, watch);
           next += part.size();
         }
         if (ending == Ending.CHECKPOINT && !failure.isDone()) {
@@ -231,7 +231,7 @@ final class OfflineReplica {
           List.of(
               new ServiceWork.Batch(
                   new Delivery(instance, 0, Digest.ZERO, 0, 0, List.of(), switched))));
-      await(1, executed -> {}, watch);
+      await(executor, 1, executed -> {}, watch);
       if (executor.inForce.get().isHeld()) {
         failure.complete(executor.inForce.failure() + "; correct it");
       }
@@ -264,13 +264,18 @@ final class OfflineReplica {
     }
   }
 
-  private void await(int instances, Consumer<ServiceWork.Executed> listener, CommandWatch watch)
+  private void await(
+      ServiceExecutor executor,
+      int instances,
+      Consumer<ServiceWork.Executed> listener,
+      CommandWatch watch)
       throws InterruptedException {
     int left = instances;
     while (left > 0 && !failure.isDone()) {
       if (results.poll(CommandWatch.LOOK_MILLIS, TimeUnit.MILLISECONDS)
           instanceof ServiceWork.Executed executed) {
         listener.accept(executed);
+        executor.onTaken(List.of(executed));
         left--;
       } else {
         watch.look(System.nanoTime());

@@ -177,7 +177,7 @@ public final class ReplicaAssembly {
             given.firstView().limits().replyCacheBytes(),
             counters,
             environment,
-            results -> loop.execute(() -> protocol.onResults(results)),
+            results -> loop.execute(() -> take(results)),
             failStop::stop);
     serviceWatch = new ServiceWatch(given, environment, log, stored, executor, failStop::stop);
     serviceWatch.bindTo(registry);
@@ -217,6 +217,11 @@ public final class ReplicaAssembly {
     views.forEach(view -> records.add(new Record.Certified(view)));
     records.addAll(found.records());
     return found.with(records);
+  }
+
+  private void take(List<ServiceWork.Result> results) {
+    protocol.onResults(results);
+    executor.onTaken(results);
   }
 
   private void tellDeadline() {

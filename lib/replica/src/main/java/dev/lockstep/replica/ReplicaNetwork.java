@@ -119,6 +119,7 @@ final class ReplicaNetwork {
             identityOrNull,
             trust,
             NetworkLimits.forClients(cluster.limits())
+                .withinHeap(Runtime.getRuntime().maxMemory())
                 .withConnectionsPerClient(CONNECTIONS_PER_CLIENT)),
         handler,
         counters);

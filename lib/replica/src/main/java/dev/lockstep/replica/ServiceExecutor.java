@@ -34,6 +34,8 @@ import dev.lockstep.storage.RunningCommand;
 import dev.lockstep.storage.TaskQueue;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -44,6 +46,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
@@ -66,6 +69,9 @@ final class ServiceExecutor {
 
   /** Results that are handed over together. */
   private static final int MOST_AT_ONCE = 64;
+
+  /** The thread waits while results of so many bytes are handed over and not {@link #onTaken}. */
+  private static final long UNTAKEN_BYTES = 8 << 20;
 
   /** How long reads are executed before it is looked whether a batch was decided. */
   private static final long READS_NANOS = 500_000;
@@ -99,6 +105,11 @@ final class ServiceExecutor {
 
   /** Results that the thread has not handed over yet. */
   private final List<Result> results = new ArrayList<>();
+
+  private final AtomicLong untakenBytes = new AtomicLong();
+
+  /** What is left of the bundle that the thread has taken last. */
+  private Iterator<Work> begun = Collections.emptyIterator();
 
   /** Bundles that the thread has taken and that still count in {@link #handed}. */
   private int taken;
@@ -261,7 +272,7 @@ final class ServiceExecutor {
       }
     }
     if (!finished.isEmpty()) {
-      done.accept(finished);
+      handOver(finished);
     }
     if (!rest.isEmpty()) {
       hand(rest);
@@ -273,6 +284,26 @@ final class ServiceExecutor {
     handed.incrementAndGet();
     queue.add(bundle);
     wake();
+  }
+
+  private void handOver(List<Result> finished) {
+    untakenBytes.addAndGet(bytesOf(finished));
+    done.accept(finished);
+  }
+
+  /** Whoever gets results says so when it is through with them. Any thread. */
+  void onTaken(List<Result> finished) {
+    if (untakenBytes.getAndAdd(-bytesOf(finished)) >= UNTAKEN_BYTES) {
+      wake();
+    }
+  }
+
+  private static long bytesOf(List<Result> finished) {
+    long bytes = 0;
+    for (Result result : finished) {
+      bytes += result.bytes();
+    }
+    return bytes;
   }
 
   private void wake() {
@@ -300,15 +331,21 @@ final class ServiceExecutor {
   }
 
   private void turn() {
+    isWoken.set(false);
+    if (untakenBytes.get() < UNTAKEN_BYTES) {
+      work();
+    }
+  }
+
+  private void work() {
     if (isOver) {
       return;
     }
-    isWoken.set(false);
     isOver = true; // unless the turn ends well
     serviceLock.lock();
     try {
       executing = Thread.currentThread();
-      if (executeQueued(queue.poll())) {
+      if (executeQueued()) {
         endTurn();
         isOver = false;
       }
@@ -334,11 +371,11 @@ final class ServiceExecutor {
     timer.review(last, failures);
     executeReads();
     if (!results.isEmpty()) {
-      done.accept(List.copyOf(results));
+      handOver(List.copyOf(results));
       results.clear();
     }
     long idleNanos = reads.nanosUntilDue(clock.getAsLong());
-    if (idleNanos == 0 || !queue.isEmpty()) {
+    if (idleNanos == 0 || begun.hasNext() || !queue.isEmpty()) {
       wake();
       return;
     }
@@ -357,31 +394,42 @@ final class ServiceExecutor {
     }
   }
 
-  /** Executes this bundle, if any, and those queued behind it. Returns false at a {@link Stop}. */
-  private boolean executeQueued(List<Work> firstOrNull) {
-    for (List<Work> bundle = firstOrNull; bundle != null; bundle = queue.poll()) {
+  /** Executes what is queued, until there are enough results. Returns false at a {@link Stop}. */
+  private boolean executeQueued() {
+    long room = UNTAKEN_BYTES;
+    while (room > 0 && hasWork()) {
+      Work work = begun.next();
+      if (work instanceof Stop) {
+        tentative.close();
+        effects.onStop();
+        return false;
+      } else if (work instanceof Restore restore) {
+        begin(restore);
+      } else if (work instanceof Fix fix) {
+        fix(fix.taking());
+      } else if (work instanceof Verified) {
+        thrown.setVerified(true);
+        state.onVerified();
+      } else if (work instanceof Query query) {
+        reads.add(query, clock.getAsLong());
+      } else {
+        Result result = execute(work);
+        results.add(result);
+        room -= result.bytes();
+      }
+    }
+    return true;
+  }
+
+  /** Takes the next bundle if it is time to. */
+  private boolean hasWork() {
+    while (!begun.hasNext()) {
+      List<Work> bundle = results.size() < MOST_AT_ONCE ? queue.poll() : null;
+      if (bundle == null) {
+        return false;
+      }
       taken++;
-      for (Work work : bundle) {
-        if (work instanceof Stop) {
-          tentative.close();
-          effects.onStop();
-          return false;
-        } else if (work instanceof Restore restore) {
-          begin(restore);
-        } else if (work instanceof Fix fix) {
-          fix(fix.taking());
-        } else if (work instanceof Verified) {
-          thrown.setVerified(true);
-          state.onVerified();
-        } else if (work instanceof Query query) {
-          reads.add(query, clock.getAsLong());
-        } else {
-          results.add(execute(work));
-        }
-      }
-      if (results.size() >= MOST_AT_ONCE) {
-        break;
-      }
+      begun = bundle.iterator();
     }
     return true;
   }
@@ -390,12 +438,14 @@ final class ServiceExecutor {
     long now = clock.getAsLong();
     // Decided batches do not wait for reads any longer than this.
     long turnEnd = now + READS_NANOS;
-    for (int i = 0; i < MOST_AT_ONCE && now - turnEnd <= 0; i++) {
+    long room = UNTAKEN_BYTES;
+    for (int i = 0; i < MOST_AT_ONCE && now - turnEnd <= 0 && room > 0; i++) {
       Query query = reads.poll(now);
       if (query == null) {
         return;
       }
       int bytes = serve(query);
+      room -= bytes;
       marker.leave();
       long start = now;
       now = clock.getAsLong();
@@ -511,7 +561,7 @@ final class ServiceExecutor {
       follower.enter(delivery.view());
     }
     keys.begin(delivery);
-    BatchOutbox outbox = new BatchOutbox();
+    BatchOutbox outbox = new BatchOutbox(resultBytes);
     timer.fire(last, outbox, marker, failures);
     BiConsumer<MessageContext, Throwable> onThrow = failures::onException;
     return new BatchExecution(
@@ -549,7 +599,7 @@ final class ServiceExecutor {
 
   private void finish() {
     while (!isOver) {
-      turn();
+      work();
     }
   }
 }

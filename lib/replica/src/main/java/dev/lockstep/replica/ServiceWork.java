@@ -60,16 +60,53 @@ final class ServiceWork {
   record Stop() implements Work {}
 
   /** What came of it. */
-  sealed interface Result {}
+  sealed interface Result {
+    /** The bytes of the results and pushes that it holds. */
+    default long bytes() {
+      return 0;
+    }
+  }
 
-  record Executed(long instance, List<ServiceResult> results, List<ClientPush> pushes)
-      implements Result {}
+  private static long bytesOf(List<ServiceResult> results) {
+    long bytes = 0;
+    for (ServiceResult result : results) {
+      bytes += result.bytes().length();
+    }
+    return bytes;
+  }
+
+  /**
+   * A batch is executed.
+   *
+   * @param skippedPushes see {@link BatchOutbox#skipped}
+   */
+  record Executed(
+      long instance, List<ServiceResult> results, List<ClientPush> pushes, long skippedPushes)
+      implements Result {
+    Executed(long instance, List<ServiceResult> results, List<ClientPush> pushes) {
+      this(instance, results, pushes, 0);
+    }
+
+    @Override
+    public long bytes() {
+      long bytes = bytesOf(results);
+      for (ClientPush push : pushes) {
+        bytes += push.message().payload().length();
+      }
+      return bytes;
+    }
+  }
 
   record RanAhead(long instance, List<ServiceResult> results) implements Result {}
 
   /** The time is the one that the read asked for, or -1. */
   record Read(ClientId client, Request request, int replier, ServiceResult result, long timeMicros)
-      implements Result {}
+      implements Result {
+    @Override
+    public long bytes() {
+      return result.bytes().length();
+    }
+  }
 
   /** A read that is to be answered BUSY; unless it is dropped, another result for it follows. */
   record Throttled(Query query, boolean dropped) implements Result {}

@@ -165,4 +165,20 @@ class ClientLaneTest {
     assertThat(alice.isRead).isTrue();
     assertThat(bob.isRead).isFalse();
   }
+
+  @Test
+  void longResultsGiveWayToDigestsWhileTheLoopIsBehind() {
+    Message.Reply large =
+        new Message.Reply(
+            0, 1, 1, Digest.ZERO, Outcome.EXECUTED, Digest.ZERO, new Bytes(new byte[16 << 20]), 1);
+    for (int i = 0; i < 4; i++) {
+      lane.post(List.of(new Outgoing(alice, large)));
+    }
+    loop.run();
+    lane.post(List.of(new Outgoing(alice, large)));
+    loop.run();
+    assertThat(alice.sent)
+        .extracting(each -> each.length > 1000)
+        .containsExactly(true, true, false, false, true);
+  }
 }

@@ -276,6 +276,9 @@ public final class Bundler {
       again(calls);
     } else if (status == Status.NOT_EXECUTED && client.sessionOf(done.handle) != 0) {
       again(calls); // fenced with another one that was refused
+    } else if (result.isWorthReadingAgain()) {
+      readSize.onForgotten();
+      again(calls);
     } else {
       onFailed(calls, status);
     }

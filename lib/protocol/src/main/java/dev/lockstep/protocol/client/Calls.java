@@ -265,7 +265,9 @@ final class Calls {
       complete(read, ClientResult.of(Status.NOT_EXECUTED));
       return;
     }
-    enqueue(session, read.call).wasRead = true;
+    Pending ordered = enqueue(session, read.call);
+    ordered.wasRead = true;
+    ordered.wasRefusedAsRead = read.refused;
     sendQueued(session);
   }
 
@@ -294,7 +296,12 @@ final class Calls {
           onPast(pending, ClientResult.executed(value));
         }
       }
-      case FORGOTTEN -> onPast(pending, ClientResult.of(Status.FORGOTTEN));
+      case FORGOTTEN ->
+          onPast(
+              pending,
+              pending.wasRead && !pending.wasRefusedAsRead
+                  ? ClientResult.CROWDED_OUT
+                  : ClientResult.of(Status.FORGOTTEN));
       case CONFLICT -> onPast(pending, ClientResult.of(Status.CONFLICT));
       default -> throw new IllegalStateException("no place was executed with " + answer.outcome());
     }
@@ -351,6 +358,7 @@ final class Calls {
   /** A quorum answered a read. */
   void onReadAnswered(Pending read, ReplyQuorum.Answer answer) {
     if (answer.outcome() != Outcome.EXECUTED) {
+      read.refused = true;
       order(read);
       return;
     }

@@ -8,7 +8,14 @@ import dev.lockstep.protocol.bytes.Bytes;
  * @param value the service's result, or what the extractor made of the replies; null unless
  *     EXECUTED
  */
-public record ClientResult(Status status, Bytes value) {
+public record ClientResult(Status status, Bytes value, boolean isWorthReadingAgain) {
+  /** Of a read that was ordered, and whose result had to make room for others. */
+  static final ClientResult CROWDED_OUT = new ClientResult(Status.FORGOTTEN, null, true);
+
+  /** An outcome that is final. */
+  public ClientResult(Status status, Bytes value) {
+    this(status, value, false);
+  }
 
   /** What is known for certain. */
   public enum Status {

@@ -88,6 +88,11 @@ final class Pending {
   /** It is a read that found no quorum, and is ordered instead. */
   boolean wasRead;
 
+  /**
+   * It is such a read, and a quorum has refused it unordered, as it does if a result is too long.
+   */
+  boolean wasRefusedAsRead;
+
   /** A quorum has refused it. */
   boolean refused;
 

@@ -30,7 +30,22 @@ public final class Bundle {
 
   private static final int NOT_HELD = -1;
 
+  /** Stands for a result for which {@link #roomForResults} was too little. Compared by identity. */
+  private static final byte[] LEFT_OUT = new byte[0];
+
   private Bundle() {}
+
+  /** How many bytes the results of a request's commands may have together. */
+  public static int roomForResults(Request request, int mostBytes) {
+    return request.isBundle()
+        ? Math.max(0, mostBytes - request.commands() * OVERHEAD_BYTES)
+        : Integer.MAX_VALUE;
+  }
+
+  /** What {@link #result} needs of a command's result, if the earlier ones have left this room. */
+  public static byte[] within(byte[] resultOrNull, int room) {
+    return length(resultOrNull) > room ? LEFT_OUT : resultOrNull;
+  }
 
   /** The operation of a request with these commands. */
   public static Bytes of(byte[][] commands) {
@@ -131,6 +146,9 @@ public final class Bundle {
   }
 
   private static int length(byte[] partOrNull) {
+    if (partOrNull == LEFT_OUT) {
+      return Integer.MAX_VALUE;
+    }
     return partOrNull == null ? 0 : partOrNull.length;
   }
 

@@ -8,14 +8,31 @@ import java.util.Objects;
  * What the service answered to a command or a read, with the digest by which clients compare it
  * (RULES 31). The host makes it where the service runs: hashing costs by the byte, so a read of
  * much must not hold up the protocol.
+ *
+ * @param droppedBytes the length of a result whose bytes were not kept, and otherwise 0
  */
-public record ServiceResult(Bytes bytes, Digest digest) {
+public record ServiceResult(Bytes bytes, Digest digest, int droppedBytes) {
   /** Of a command that answers nothing. */
   public static final ServiceResult EMPTY = of(Bytes.EMPTY);
 
   public ServiceResult {
     Objects.requireNonNull(bytes, "bytes");
     Objects.requireNonNull(digest, "digest");
+  }
+
+  /** With its bytes. */
+  public ServiceResult(Bytes bytes, Digest digest) {
+    this(bytes, digest, 0);
+  }
+
+  /** Only the digest and the length of this result (RULES 11). */
+  public ServiceResult dropped() {
+    return new ServiceResult(Bytes.EMPTY, digest, bytes.length());
+  }
+
+  /** Whether its bytes are gone. */
+  public boolean isDropped() {
+    return droppedBytes > 0;
   }
 
   /** Hashes the bytes. */

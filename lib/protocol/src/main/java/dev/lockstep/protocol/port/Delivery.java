@@ -5,6 +5,7 @@ import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.view.View;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A delivered batch for the service. Nothing in it differs between correct replicas (RULES 8).
@@ -14,6 +15,8 @@ import java.util.List;
  * @param leader leader of that regency
  * @param commands the requests to execute, in order; duplicates and requests out of turn are gone
  * @param view orders the instance; null only in a delivery that a test made
+ * @param disturbed sessions that an OPEN of the batch closes, or in which the protocol executes a
+ *     request of the batch itself
  */
 public record Delivery(
     long instance,
@@ -22,9 +25,23 @@ public record Delivery(
     long regency,
     int leader,
     List<Command> commands,
-    View view) {
+    View view,
+    Set<Long> disturbed) {
   public Delivery {
     commands = List.copyOf(commands);
+    disturbed = Set.copyOf(disturbed);
+  }
+
+  /** Of a batch that has nothing but commands. */
+  public Delivery(
+      long instance,
+      long timestampMicros,
+      Digest nonceSeed,
+      long regency,
+      int leader,
+      List<Command> commands,
+      View view) {
+    this(instance, timestampMicros, nonceSeed, regency, leader, commands, view, Set.of());
   }
 
   /** Without a view. */

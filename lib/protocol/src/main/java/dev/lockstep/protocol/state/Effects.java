@@ -4,6 +4,8 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.OpenSession;
 import dev.lockstep.protocol.message.Reference;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * What the delivery of a batch did: the same at every replica.
@@ -20,6 +22,19 @@ public record Effects(
     effects = List.copyOf(effects);
     ended = List.copyOf(ended);
     trimmed = List.copyOf(trimmed);
+  }
+
+  /** Sessions whose held replies may be released by something else than their commands. */
+  public Set<Long> disturbed() {
+    Set<Long> sessions = new TreeSet<>();
+    for (Effect effect : effects) {
+      if (effect.closed != 0) {
+        sessions.add(effect.closed);
+      } else if (effect.verdict == Verdict.DONE) {
+        sessions.add(effect.session);
+      }
+    }
+    return sessions;
   }
 
   /** How many references came to this. */

@@ -10,6 +10,9 @@ final class HeldReply {
   final Digest resultDigest;
   Bytes result; // null once evicted
 
+  /** Until the end of its batch, a result without its bytes takes the room of so many. */
+  int droppedBytes;
+
   /** Among all that are held. */
   final Line.Place<HeldReply> place = new Line.Place<>(this);
 
@@ -18,5 +21,9 @@ final class HeldReply {
     this.instance = instance;
     this.resultDigest = resultDigest;
     this.result = result;
+  }
+
+  boolean hasResult() {
+    return result != null && droppedBytes == 0;
   }
 }

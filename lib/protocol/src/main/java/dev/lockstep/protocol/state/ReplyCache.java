@@ -55,6 +55,9 @@ public final class ReplyCache implements ReplicatedPart {
   /** Everything that is held, in the order of positions. */
   private final Line<HeldReply> byPosition = new Line<>();
 
+  /** Results of the current batch that came without their bytes; see {@link BatchResults}. */
+  private final List<HeldReply> dropped = new ArrayList<>();
+
   private long heldBytes;
   private long lastInstance;
   private long timeMicros;
@@ -106,6 +109,8 @@ public final class ReplyCache implements ReplicatedPart {
         answers.add(new Answer(reference.client(), reply));
       }
     }
+    dropped.forEach(this::release);
+    dropped.clear();
     effects.ended().forEach(this::end);
     effects.trimmed().forEach(id -> sessions.get(id).replies.keepLast(this::release));
     return answers;
@@ -114,8 +119,12 @@ public final class ReplyCache implements ReplicatedPart {
   private Message.Reply execute(int viewId, Reference reference, ServiceResult result) {
     HeldReply held =
         new HeldReply(reference.digest(), lastInstance, result.digest(), result.bytes());
+    if (result.isDropped()) {
+      held.droppedBytes = result.droppedBytes();
+      dropped.add(held);
+    }
     Message.Reply reply =
-        limits.isSendable(result.bytes())
+        !result.isDropped() && limits.isSendable(result.bytes())
             ? reply(viewId, reference, Outcome.EXECUTED, held)
             : empty(viewId, reference, Outcome.FORGOTTEN);
     sessions.get(reference.session()).replies.add(reference.sequence(), held, this::release);
@@ -187,7 +196,7 @@ public final class ReplyCache implements ReplicatedPart {
   }
 
   private static long cost(HeldReply held) {
-    return (long) OVERHEAD_BYTES + held.result.length();
+    return (long) OVERHEAD_BYTES + held.result.length() + held.droppedBytes;
   }
 
   // ---- answers ------------------------------------------------------------------------------
@@ -238,7 +247,7 @@ public final class ReplyCache implements ReplicatedPart {
     if (!held.request.equals(reference.digest())) {
       return empty(viewId, reference, Outcome.CONFLICT);
     }
-    return held.result == null
+    return !held.hasResult()
         ? empty(viewId, reference, Outcome.FORGOTTEN)
         : reply(viewId, reference, Outcome.EXECUTED, held);
   }
@@ -288,7 +297,7 @@ public final class ReplyCache implements ReplicatedPart {
     List<OpenedResult.Held> held = new ArrayList<>();
     for (long sequence = replies.first(); sequence <= replies.last(); sequence++) {
       HeldReply reply = replies.get(sequence);
-      if (reply.result != null) {
+      if (reply.hasResult()) {
         held.add(new OpenedResult.Held(sequence, reply.request, Outcome.EXECUTED, reply.result));
       }
     }

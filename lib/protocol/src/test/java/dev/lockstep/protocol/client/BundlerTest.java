@@ -367,6 +367,27 @@ class BundlerTest {
   }
 
   @Test
+  void anOrderedReadThatWasCrowdedOutIsReadAgainButNotOneThatIsTooLong() {
+    warm();
+    read(one, "a");
+    assertSent("a");
+    harness.at(harness.now / MILLI + ClientHarness.TIMING.readTimeoutMicros() / MILLI);
+    Request ordered =
+        turn().stream()
+            .filter(each -> each.kind() == Request.Kind.ORDERED)
+            .findFirst()
+            .orElseThrow();
+    harness.plainFrom(QUORUM, ordered, Outcome.FORGOTTEN);
+    assertEnded();
+
+    Request again = assertSent("a").get(0);
+    assertThat(again.kind()).isEqualTo(Request.Kind.UNORDERED);
+    harness.plainFrom(QUORUM, again, Outcome.REFUSED);
+    harness.plainFrom(QUORUM, assertSent("a").get(0), Outcome.FORGOTTEN);
+    assertEnded("a FORGOTTEN");
+  }
+
+  @Test
   void readsThatMustBeOrderedLeaveTheWindowToOthers() {
     warm();
     assertNotStarved(other);

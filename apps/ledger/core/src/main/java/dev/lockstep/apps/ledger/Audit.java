@@ -150,9 +150,14 @@ public final class Audit {
 
   private void executeGroup() {
     List<MessageContext> contexts = group.stream().map(this::contextOf).toList();
-    List<byte[]> results = service.execute(commands, contexts, context -> (client, push) -> {});
+    byte[][] hashes = new byte[group.size()][];
+    service.execute(
+        commands,
+        contexts,
+        context -> (client, push) -> {},
+        (result, i) -> hashes[i] = Merkle.sha256(result));
     for (int i = 0; i < group.size(); i++, done++) {
-      if (!Arrays.equals(Merkle.sha256(results.get(i)), group.get(i).resultHash().array())) {
+      if (!Arrays.equals(hashes[i], group.get(i).resultHash().array())) {
         throw new VerificationException(
             ("entry %d of %s has another result than the service gives now: this is another service"
                     + " or version, it is not deterministic, or the group lied")

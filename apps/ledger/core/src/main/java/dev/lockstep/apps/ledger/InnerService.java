@@ -6,11 +6,11 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.api.TimedService;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -39,11 +39,12 @@ final class InnerService {
     return first.instance() == second.instance() && first.position() + 1 == second.position();
   }
 
-  /** Executes adjacent commands, and returns what their callers are told. */
-  List<byte[]> execute(
+  /** Executes adjacent commands, and hands over what each caller is told, with its index. */
+  void execute(
       List<byte[]> commands,
       List<MessageContext> contexts,
-      Function<MessageContext, Replier.Outbox> outboxes) {
+      Function<MessageContext, Replier.Outbox> outboxes,
+      ObjIntConsumer<byte[]> replies) {
     byte[][] together = new byte[commands.size()][];
     if (service instanceof BatchExecutable batch && !commands.isEmpty()) {
       byte[][] all = commands.toArray(byte[][]::new);
@@ -53,7 +54,7 @@ final class InnerService {
               () -> Arrays.copyOf(batch.executeOrdered(all, List.copyOf(contexts)), all.length),
               together);
     }
-    List<byte[]> replies = new ArrayList<>(commands.size());
+
     for (int i = 0; i < commands.size(); i++) {
       byte[] command = commands.get(i);
       MessageContext context = contexts.get(i);
@@ -67,9 +68,8 @@ final class InnerService {
         reply =
             guarded(context, () -> replier.reply(context, command, orEmpty(result), outbox), reply);
       }
-      replies.add(orEmpty(reply));
+      replies.accept(orEmpty(reply), i);
     }
-    return replies;
   }
 
   /** Whether the service has a deadline at or before this time. */

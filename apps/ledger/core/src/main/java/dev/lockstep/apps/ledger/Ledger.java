@@ -119,12 +119,24 @@ public sealed class Ledger
 
   @Override
   public byte[][] executeOrdered(byte[][] commands, List<MessageContext> contexts) {
+    List<byte[]> replies = new ArrayList<>();
+    executeOrdered(commands, contexts, replies::add);
+    return replies.toArray(byte[][]::new);
+  }
+
+  @Override
+  public void executeOrdered(
+      byte[][] commands, List<MessageContext> contexts, Consumer<byte[]> replies) {
+    if (commands.length == 0) {
+      return;
+    }
     pushes.clear();
-    LedgerBatch batch = new LedgerBatch(inner, journal, limit, auditors, approvals, this::outbox);
+    LedgerBatch batch =
+        new LedgerBatch(inner, journal, limit, auditors, approvals, this::outbox, replies);
     for (int i = 0; i < commands.length; i++) {
       batch.add(commands[i], contexts.get(i));
     }
-    return batch.finish();
+    batch.finish();
   }
 
   @Override
@@ -152,6 +164,7 @@ public sealed class Ledger
   public byte[] reply(MessageContext context, byte[] command, byte[] result, Outbox outbox) {
     if (!pushes.isEmpty()) {
       pushes.getOrDefault(context.position(), List.of()).forEach(push -> push.accept(outbox));
+      pushes.remove(context.position());
     }
     return result;
   }

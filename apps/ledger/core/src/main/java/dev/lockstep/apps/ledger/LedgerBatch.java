@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -24,7 +25,7 @@ final class LedgerBatch {
   private final AuditorList auditors;
   private final ManagedService.Approvals approvals;
   private final Function<MessageContext, Replier.Outbox> outboxes;
-  private final List<byte[]> replies = new ArrayList<>();
+  private final Consumer<byte[]> replies;
   private final List<byte[]> entries = new ArrayList<>();
   private final ByteArrayOutputStream archived = new ByteArrayOutputStream();
   private long instance;
@@ -42,7 +43,9 @@ final class LedgerBatch {
       ArchiveLimit limit,
       AuditorList auditors,
       ManagedService.Approvals approvals,
-      Function<MessageContext, Replier.Outbox> outboxes) {
+      Function<MessageContext, Replier.Outbox> outboxes,
+      Consumer<byte[]> replies) {
+    this.replies = replies;
     this.inner = inner;
     this.journal = journal;
     this.limit = limit;
@@ -82,7 +85,7 @@ final class LedgerBatch {
   /** Replies without an entry, after all earlier commands. */
   private void answer(Supplier<byte[]> reply) {
     executeGroup();
-    replies.add(reply.get());
+    replies.accept(reply.get());
   }
 
   /** Replies to a command that the service turns away. The service has seen all earlier ones. */
@@ -93,7 +96,7 @@ final class LedgerBatch {
     executeGroup();
     String refusal = inner.refusal(command, context);
     if (refusal != null) {
-      replies.add(ServiceWrapper.refusal(refusal));
+      replies.accept(ServiceWrapper.refusal(refusal));
     }
     return refusal == null;
   }
@@ -113,7 +116,7 @@ final class LedgerBatch {
     if (limit.allows(usedBytes() + Entry.BYTES)) {
       addEntry(Entry.Kind.APPEND, new Call(EMPTY, context, offset(), hash, true), EMPTY);
     } else {
-      replies.add(limit.refusal());
+      replies.accept(limit.refusal());
     }
   }
 
@@ -121,7 +124,7 @@ final class LedgerBatch {
     if (inner.isRead(command, context)) {
       executeGroup();
       byte[] result = inner.orderedQuery(command, context);
-      replies.add(wantsIndex ? withNumber(Operation.NO_ENTRY, result) : result);
+      replies.accept(wantsIndex ? withNumber(Operation.NO_ENTRY, result) : result);
     } else if (!isAdmitted(command, context)) {
       return;
     } else if (limit.allows(usedBytes() + Entry.BYTES + command.length)) {
@@ -132,29 +135,23 @@ final class LedgerBatch {
     }
   }
 
-  /** Appends the entries, and returns a reply for each command. */
-  byte[][] finish() {
+  /** Appends the entries. At least one command must have been added. */
+  void finish() {
     executeGroup();
-    if (!replies.isEmpty()) {
-      journal.append(instance, entries, archived.toByteArray());
-    }
-    return replies.toArray(byte[][]::new);
+    journal.append(instance, entries, archived.toByteArray());
   }
 
   private void executeGroup() {
-    List<byte[]> results =
-        inner.execute(
-            group.stream().map(Call::command).toList(),
-            group.stream().map(Call::context).toList(),
-            outboxes);
-    for (int i = 0; i < group.size(); i++) {
-      addEntry(Entry.Kind.CALL, group.get(i), results.get(i));
-    }
+    inner.execute(
+        group.stream().map(Call::command).toList(),
+        group.stream().map(Call::context).toList(),
+        outboxes,
+        (result, i) -> addEntry(Entry.Kind.CALL, group.get(i), result));
     group.clear();
   }
 
   private void addEntry(Entry.Kind kind, Call call, byte[] result) {
-    replies.add(call.wantsIndex ? withNumber(journal.size() + entries.size(), result) : result);
+    replies.accept(call.wantsIndex ? withNumber(journal.size() + entries.size(), result) : result);
     Bytes resultHash = new Bytes(Merkle.sha256(result));
     entries.add(
         new Entry(

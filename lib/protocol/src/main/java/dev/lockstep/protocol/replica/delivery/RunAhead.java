@@ -46,12 +46,16 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class RunAhead implements Execution {
+  /** Batches whose results are of unknown size. With two, the service need not wait. */
+  private static final int MOST_UNANSWERED = 2;
+
   /** A batch that was handed to the service and is not delivered. */
   private static final class Run {
     final Batch batch;
     final Delivery delivery;
     final Lookahead.Time time;
     @Nullable List<ServiceResult> results;
+    long resultBytes;
 
     /** The last regency in whose name its results were sent. */
     long repliedIn = -1;
@@ -142,9 +146,17 @@ public final class RunAhead implements Execution {
         reply(run, slot.view);
       }
     }
-    while (!executing.isFull() && runNext()) {
+    while (!executing.isFull() && hasRoomForResults() && runNext()) {
       out.count(Event.TENTATIVE_BATCH);
     }
+  }
+
+  private boolean hasRoomForResults() {
+    long bytes = 0;
+    for (Run run : runs) {
+      bytes += run.resultBytes;
+    }
+    return unanswered.size() < MOST_UNANSWERED && bytes < view().limits().replyCacheBytes();
   }
 
   private View view() {
@@ -240,7 +252,7 @@ public final class RunAhead implements Execution {
     for (int i = 0; i < named.length; i++) {
       Reference request = run.batch.references().get(i);
       ServiceResult result = run.results.get(i);
-      if (view.limits().isSendable(result.bytes())) {
+      if (!result.isDropped() && view.limits().isSendable(result.bytes())) {
         replies.answerTentatively(
             request.client(),
             named[i].replier(),
@@ -265,6 +277,7 @@ public final class RunAhead implements Execution {
       throw new IllegalStateException("instance " + instance + " was not the next to run ahead");
     }
     run.results = results;
+    run.resultBytes = results.stream().mapToLong(each -> each.bytes().length()).sum();
     reads.onRanAhead(instance);
   }
 

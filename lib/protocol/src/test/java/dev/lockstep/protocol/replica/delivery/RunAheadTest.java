@@ -119,6 +119,18 @@ class RunAheadTest implements Execution {
   }
 
   @Test
+  void waitsWhileResultsAreUnknownOrFillTheCache() {
+    for (int sequence = 1; sequence <= 3; sequence++) {
+      lock(sequence + 1, 0, Request.Kind.ORDERED, sequence);
+    }
+    assertThat(asked).containsExactly("run 2", "run 3");
+    Bytes all = new Bytes(new byte[facts.view.limits().replyCacheBytes()]);
+    ahead.onRanAhead(2, List.of(new ServiceResult(all, Digest.ZERO)));
+    advance();
+    assertThat(asked).containsExactly("run 2", "run 3");
+  }
+
+  @Test
   void stopsAtWhatIsNotPlain() {
     lock(2, 0, Request.Kind.CLOSE, 1);
     lock(2, 0, Request.Kind.ORDERED, 2);
