@@ -116,6 +116,16 @@ class LaunchScriptTest {
   }
 
   @Test
+  void onlyAReplicaWithoutADatabaseOutlivesAnOutOfMemoryError() throws Exception {
+    String exit = "-XX:+ExitOnOutOfMemoryError";
+    Files.createFile(Files.createDirectory(folder.resolve("two words")).resolve("replica.yaml"));
+    assertThat(started("status", Map.of())).contains(exit);
+    assertThat(started("replica", Map.of())).doesNotContain(exit);
+    Files.createFile(folder.resolve("sql.yaml"));
+    assertThat(started("replica", Map.of())).contains(exit);
+  }
+
+  @Test
   void argumentsAreTextInEveryLocale() throws Exception {
     assertThat(started(Map.of("LC_ALL", "C"))).startsWith("C.UTF-8");
     assertThat(started(Map.of("LC_ALL", "POSIX"))).startsWith("C.UTF-8");

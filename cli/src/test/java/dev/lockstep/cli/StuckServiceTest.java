@@ -231,7 +231,7 @@ class StuckServiceTest extends GroupTest {
     try (ServingCommand replica =
         ServingCommand.inJvm(
             group.path(""),
-            List.of("-Xmx96m", "-XX:+ExitOnOutOfMemoryError"),
+            List.of("-Xmx96m"),
             group.arguments("replica @g/replica-0 --service shop.Shop --classpath @v1"))) {
       replica.await("(peers at)");
       poison("endedDuring");

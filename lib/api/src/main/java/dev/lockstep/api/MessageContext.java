@@ -15,6 +15,7 @@ public final class MessageContext {
   private final long sequence;
   private final int position;
   private boolean timeRead;
+  private boolean markedAsRead;
 
   /**
    * Made by replicas, and by tests of services.
@@ -161,6 +162,21 @@ public final class MessageContext {
   /** Whether the command is part of the total order, so that it may change the state. */
   public boolean isOrdered() {
     return position >= 0;
+  }
+
+  /**
+   * Declares that this command changes nothing, although it may have been ordered. Call it before
+   * the code of a read. If that code then lacks a class or fills the heap, only this command fails.
+   * Otherwise the replica must stop, because it may have made half a change. It has no effect in a
+   * {@link BatchExecutable}, or for a command with an idempotency key.
+   */
+  public void markAsRead() {
+    markedAsRead = true;
+  }
+
+  /** Whether the command is unordered, or {@link #markAsRead} was called. */
+  public boolean isRead() {
+    return markedAsRead || !isOrdered();
   }
 
   /**

@@ -20,7 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.BiConsumer;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
@@ -35,7 +35,8 @@ final class BatchExecution {
   private final Executable service;
   private final Replier replier;
   private final int resultBytes;
-  private final BiConsumer<MessageContext, Throwable> onException;
+  private final ServiceFailures failures;
+  private final AtomicReference<MessageContext> running;
   private final BatchOutbox outbox;
   private final KeyTable keys;
   private final ThrownCommands thrown;
@@ -49,6 +50,9 @@ final class BatchExecution {
 
   /** The same of a service that takes all commands together; null if it returned. */
   private String allThrew;
+
+  /** A read has failed that other replicas may have answered. */
+  private boolean repliesMayDiffer;
 
   /** One for each request that is done. */
   private final BatchResults results;
@@ -76,7 +80,7 @@ final class BatchExecution {
   /**
    * @param replier may be null
    * @param resultBytes of the longest result that can be sent
-   * @param onException told what the application throws; throws what must end the replica
+   * @param running holds the context of the command that the service is executing
    */
   BatchExecution(
       Delivery delivery,
@@ -86,7 +90,8 @@ final class BatchExecution {
       BatchOutbox outbox,
       KeyTable keys,
       int resultBytes,
-      BiConsumer<MessageContext, Throwable> onException,
+      ServiceFailures failures,
+      AtomicReference<MessageContext> running,
       ThrownCommands thrown,
       CommandMarker marker,
       Latencies times,
@@ -101,7 +106,8 @@ final class BatchExecution {
     this.service = service;
     this.replier = replier;
     this.resultBytes = resultBytes;
-    this.onException = onException;
+    this.failures = failures;
+    this.running = running;
     this.outbox = outbox;
     this.keys = keys;
     results = new BatchResults(delivery, resultBytes);
@@ -122,7 +128,8 @@ final class BatchExecution {
   Executed finish() {
     advance(Long.MAX_VALUE);
     times.onExecuted(clock.getAsLong() - beganAt);
-    return new Executed(batch.instance(), results.all(), outbox.pushes(), outbox.skipped());
+    return new Executed(
+        batch.instance(), results.all(), outbox.pushes(), outbox.skipped(), repliesMayDiffer);
   }
 
   /**
@@ -216,27 +223,37 @@ final class BatchExecution {
   private byte[] reply(int i) {
     KeyTable.Claim claim = claims == null ? claim(i) : claims[i];
     if (claim == null) {
-      return serviceReply(i);
+      return serviceReply(i, false);
     }
-    byte[] reply = claim.isFirst() ? serviceReply(i) : null;
+    byte[] reply = claim.isFirst() ? serviceReply(i, true) : null;
     return claim.reply().apply(reply == null ? new byte[0] : reply, threw.containsKey(i - first));
   }
 
-  private byte[] serviceReply(int i) {
+  private byte[] serviceReply(int i, boolean isKeyed) {
     if (allThrew != null) {
       threw.put(i - first, allThrew);
     }
-    byte[] result = service instanceof SingleExecutable single ? execute(single, i) : replies[i];
+    byte[] result =
+        service instanceof SingleExecutable single ? execute(single, i, isKeyed) : replies[i];
     return replied(commands[i], contexts[i], result);
   }
 
-  private byte[] execute(SingleExecutable single, int i) {
+  /** The reply to a command with a key becomes state, even if the command is a read. */
+  private byte[] execute(SingleExecutable single, int i, boolean isKeyed) {
+    running.setRelease(contexts[i]);
     try {
       return single.executeOrdered(commands[i], contexts[i]);
     } catch (Throwable e) {
-      onException.accept(contexts[i], e);
+      if (contexts[i].isRead() && !isKeyed) {
+        failures.onReadException(contexts[i], e);
+        repliesMayDiffer |= ServiceFailures.mayBeLocal(e);
+      } else {
+        failures.onException(contexts[i], e);
+      }
       threw.put(i - first, e.getClass().getName());
       return null;
+    } finally {
+      running.setRelease(null);
     }
   }
 
@@ -253,7 +270,7 @@ final class BatchExecution {
             IntStream.of(fresh).mapToObj(i -> contexts[i]).toList(),
             this::onReply);
       } catch (Throwable e) {
-        onException.accept(contexts[fresh[0]], e);
+        failures.onException(contexts[fresh[0]], e);
         allThrew = e.getClass().getName();
       }
     }
@@ -285,7 +302,7 @@ final class BatchExecution {
     try {
       return replier.reply(context, command, result, outbox);
     } catch (Throwable e) {
-      onException.accept(context, e);
+      failures.onException(context, e);
       return result;
     }
   }

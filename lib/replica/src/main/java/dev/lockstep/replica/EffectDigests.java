@@ -80,7 +80,7 @@ final class EffectDigests {
         new EffectDigest(
             executed.instance(),
             batch,
-            repliesVary ? EffectDigest.VARYING : replies,
+            repliesVary || executed.repliesMayDiffer() ? EffectDigest.VARYING : replies,
             checksum(executed.pushes()) + executed.skippedPushes(),
             takeWrites(),
             stored == null ? EffectDigest.Store.NONE : stored.place()));

@@ -58,7 +58,7 @@ public final class ReplicaAssembly {
   private StoredState stored;
 
   private CheckpointHost checkpoints;
-  private ServiceExecutor executor;
+  private volatile ServiceExecutor executor;
   private ServiceWatch serviceWatch;
   private SignatureWorker signatures;
   private StatusReport status;
@@ -350,6 +350,11 @@ public final class ReplicaAssembly {
 
   ServiceExecutor executor() {
     return executor;
+  }
+
+  /** See {@link ServiceExecutor#runningRead}. Also before the start. */
+  Object runningRead() {
+    return executor == null ? null : executor.runningRead();
   }
 
   ServiceWatch serviceWatch() {

@@ -90,6 +90,7 @@ final class ReplicaServer {
    */
   void start() throws IOException {
     try {
+      threads.guardHeap(parts::runningRead);
       parts.start(() -> ofTheMachine.get());
       listen();
     } catch (CompletionException e) {

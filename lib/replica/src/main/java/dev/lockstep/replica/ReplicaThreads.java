@@ -8,10 +8,13 @@ import io.netty.channel.EventLoopGroup;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +31,8 @@ final class ReplicaThreads extends SystemEnvironment {
   private final EventLoopGroup clientLoops;
   private final EventLoopGroup strangerLoops;
   private final InstantSource clock;
+  private final TaskQueue heap = super.queue("heap");
+  private final List<Executor> pausable = new CopyOnWriteArrayList<>();
 
   ReplicaThreads(int self, FailStop failStop, InstantSource clock) {
     this.self = self;
@@ -49,8 +54,26 @@ final class ReplicaThreads extends SystemEnvironment {
     return switch (name) {
       case "protocol" -> new LoopQueue(protocolLoop());
       case "watch" -> new LoopQueue(strangerLoops.next());
-      default -> super.queue(name);
+      case "service" -> super.queue(name);
+      default -> pausable(super.queue(name));
     };
+  }
+
+  private TaskQueue pausable(TaskQueue queue) {
+    pausable.add(queue);
+    return queue;
+  }
+
+  /** From now on the other threads stand still while such a read is filling the heap. */
+  void guardHeap(Supplier<Object> runningRead) {
+    for (EventLoopGroup loops : List.of(strangerLoops, clientLoops, protocolLoops)) {
+      loops.forEach(loop -> pausable.add(new LoopQueue((EventLoop) loop)));
+    }
+    Runtime jvm = Runtime.getRuntime();
+    HeapGuard guard =
+        new HeapGuard(
+            runningRead, pausable, () -> jvm.totalMemory() - jvm.freeMemory(), jvm.maxMemory());
+    heap.repeat(guard::look, HeapGuard.LOOK_MILLIS);
   }
 
   @Override
@@ -136,6 +159,7 @@ final class ReplicaThreads extends SystemEnvironment {
    * @param seconds for which the loops finish what they have begun
    */
   void end(int seconds) {
+    heap.end();
 
     for (EventLoopGroup loops : List.of(strangerLoops, clientLoops, protocolLoops)) {
       loops.shutdownGracefully(0, seconds, TimeUnit.SECONDS).awaitUninterruptibly();

@@ -47,9 +47,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -125,6 +125,7 @@ final class ServiceExecutor {
   private final MigrationUndo migrationUndo;
   private final Environment environment;
   private final TaskQueue thread;
+  private final AtomicReference<MessageContext> running = new AtomicReference<>();
   private volatile Thread executing;
   private volatile boolean isInPlace;
   private boolean isOver;
@@ -216,6 +217,12 @@ final class ServiceExecutor {
   /** See {@link ServiceVersions#canExecute}. Any thread, after the start. */
   boolean canExecute(View state, View next) {
     return versions.canExecute(state, next);
+  }
+
+  /** The context of the read that the service is executing, or null. Any thread. */
+  MessageContext runningRead() {
+    MessageContext context = running.get();
+    return context != null && context.isRead() ? context : null;
   }
 
   /** Whether that is the protocol loop. */
@@ -446,6 +453,7 @@ final class ServiceExecutor {
       }
       int bytes = serve(query);
       room -= bytes;
+      running.setRelease(null);
       marker.leave();
       long start = now;
       now = clock.getAsLong();
@@ -460,6 +468,9 @@ final class ServiceExecutor {
       startAfter(restore.checkpoint().manifest().instance(), restore.timeMicros());
       restore.done().complete(null);
     } catch (IOException | DecodeException | RuntimeException | Error e) {
+      if (e instanceof OutOfMemoryError) {
+        LOG.error("replica {}: its heap is too small for its checkpoint", self, e);
+      }
       restore.done().completeExceptionally(e);
     }
   }
@@ -527,6 +538,7 @@ final class ServiceExecutor {
     MessageContext context =
         new MessageContext(last, client, query.request().session(), query.request().sequence(), -1);
     marker.enter(context, 1);
+    running.setRelease(context);
     if (query.directOrNull() != null) {
       return query.directOrNull().execute(context, thrown.isVerified());
     }
@@ -563,7 +575,7 @@ final class ServiceExecutor {
     keys.begin(delivery);
     BatchOutbox outbox = new BatchOutbox(resultBytes);
     timer.fire(last, outbox, marker, failures);
-    BiConsumer<MessageContext, Throwable> onThrow = failures::onException;
+
     return new BatchExecution(
         delivery,
         last,
@@ -572,7 +584,8 @@ final class ServiceExecutor {
         outbox,
         keys,
         resultBytes,
-        onThrow,
+        failures,
+        running,
         thrown,
         marker,
         times,

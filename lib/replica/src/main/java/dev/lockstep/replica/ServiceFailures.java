@@ -8,11 +8,16 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+import org.slf4j.MarkerFactory;
 
 /** Counts and logs what the service throws in a command. One thread at a time. */
 @NullMarked
 final class ServiceFailures {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceExecutor.class);
+
+  /** Tells whoever watches the log that this error does not end the replica. */
+  private static final Marker CONTAINED = MarkerFactory.getMarker("CONTAINED");
 
   /** A client that provokes exceptions must not fill the disk. */
   private static final int MAX_LOGGED_PER_MINUTE = 10;
@@ -38,11 +43,16 @@ final class ServiceFailures {
    * @throws Error if the failure may be this replica's alone, which then must stop
    */
   void onException(MessageContext context, Throwable e) {
-    boolean ownDoing = e instanceof StackOverflowError;
-    if (!ownDoing && (e instanceof VirtualMachineError || e instanceof LinkageError)) {
+    if (mayBeLocal(e)) {
       throw (Error) e;
     }
     report(context, e);
+  }
+
+  /** Whether other replicas may have executed the same command without this failure. */
+  static boolean mayBeLocal(Throwable e) {
+    return e instanceof LinkageError
+        || (e instanceof VirtualMachineError && !(e instanceof StackOverflowError));
   }
 
   /**
@@ -76,7 +86,7 @@ final class ServiceFailures {
   }
 
   void log(MessageContext context, Throwable e) {
-    LOG.warn("replica {}: the service threw at {}", self, context, e);
+    LOG.warn(CONTAINED, "replica {}: the service threw at {}", self, context, e);
   }
 
   /** From now on the listener gets the exceptions, and the log does not. */

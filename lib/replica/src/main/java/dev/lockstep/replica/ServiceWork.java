@@ -79,12 +79,17 @@ final class ServiceWork {
    * A batch is executed.
    *
    * @param skippedPushes see {@link BatchOutbox#skipped}
+   * @param repliesMayDiffer from those of correct replicas, because a read has failed
    */
   record Executed(
-      long instance, List<ServiceResult> results, List<ClientPush> pushes, long skippedPushes)
+      long instance,
+      List<ServiceResult> results,
+      List<ClientPush> pushes,
+      long skippedPushes,
+      boolean repliesMayDiffer)
       implements Result {
     Executed(long instance, List<ServiceResult> results, List<ClientPush> pushes) {
-      this(instance, results, pushes, 0);
+      this(instance, results, pushes, 0, false);
     }
 
     @Override

@@ -64,7 +64,7 @@ class EveryThreadTest {
               "log", parts -> threads("lockstep-0-log").forEach(Thread::interrupt)));
 
   static {
-    for (String name : List.of("scrub", "summary", "probe", "renewal")) {
+    for (String name : List.of("heap", "scrub", "summary", "probe", "renewal")) {
       KILLS.put(name, parts -> threads("lockstep-0-" + name).forEach(Thread::interrupt));
     }
   }
@@ -175,7 +175,7 @@ class EveryThreadTest {
       assertThat(reason)
           .contains(
               switch (thread) {
-                case "log", "scrub", "summary", "probe", "renewal" -> "it was interrupted";
+                case "log", "heap", "scrub", "summary", "probe", "renewal" -> "it was interrupted";
                 case "signatures" -> "a signature could not be";
                 default -> "for the test";
               });

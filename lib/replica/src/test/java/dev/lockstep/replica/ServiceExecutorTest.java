@@ -24,6 +24,8 @@ import dev.lockstep.replica.ServiceWork.Result;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.CheckpointWriter;
+import dev.lockstep.storage.CommandMarker;
+import dev.lockstep.storage.EffectDigest;
 import dev.lockstep.storage.Environment;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,6 +58,10 @@ class ServiceExecutorTest {
       }
       if (command[0] == -2) {
         throw new AssertionError("no such operation");
+      }
+      if (command[0] == -4) {
+        context.markAsRead();
+        throw new NoClassDefFoundError("Fees");
       }
       if (command[0] == -3) {
         return executeOrdered(command, context);
@@ -168,6 +174,21 @@ class ServiceExecutorTest {
     // What is read afterwards sees the batch.
     ServiceWork.Read last = (ServiceWork.Read) all.get(500);
     assertThat(last.result()).isEqualTo(result(5));
+  }
+
+  @Test
+  void anOrderedReadThatLacksAClassFailsAloneAndItsRepliesAreNotCompared()
+      throws InterruptedException {
+    List<EffectDigest> digests = new ArrayList<>();
+    executor.observe(new EffectDigests(service, null, digests::add), CommandMarker.inMemory());
+    executor.start();
+    executor.submit(List.of(batch(1, -4, 5), batch(2, 6)));
+    assertThat(((Executed) results(2).get(0)).results())
+        .containsExactly(ServiceResult.EMPTY, result(5));
+    assertThat(digests)
+        .extracting(each -> each.replies() == EffectDigest.VARYING)
+        .containsExactly(true, false);
+    assertThat(fatal).isEmpty();
   }
 
   @Test

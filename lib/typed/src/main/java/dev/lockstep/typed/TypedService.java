@@ -258,12 +258,14 @@ public abstract class TypedService extends StoredService
     scope.begin(context, version, method == null || method.isRead());
     try {
       if (name.equals(EventLogs.READ) && logs.hasAny(version)) {
+        context.markAsRead();
         return logs.read(command, from);
       } else if (method == null || method.since() > version) {
         throw new RefusedException(
             RefusedException.UNKNOWN_METHOD,
             "version " + version + " of the service has no method '" + Mismatch.shown(name) + "'");
       } else if (method.isRead()) {
+        context.markAsRead();
         return method.call(this, command, from, version);
       }
       require(

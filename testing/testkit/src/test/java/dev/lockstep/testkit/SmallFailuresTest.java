@@ -25,6 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A migration that throws, or a read, ends no replica. */
 @Timeout(120)
 class SmallFailuresTest {
+  private static final byte READ = 1;
+
   /** Counts in a field, and in the store if it has one. Its migration fails at a count of 1. */
   private static final class Counter implements Service, VersionedService {
     private static final byte[] KEY = {1};
@@ -57,6 +59,10 @@ class SmallFailuresTest {
 
     @Override
     public byte[] executeOrdered(byte[] command, MessageContext context) {
+      if (command.length > 0 && command[0] == READ) {
+        context.markAsRead();
+        return executeUnordered(command, context);
+      }
       add(command.length);
       return executeUnordered(new byte[0], context);
     }
@@ -142,8 +148,10 @@ class SmallFailuresTest {
   void aReadThatLacksAClassOrMemoryFailsAlone() {
     try (LocalCluster<Counter> cluster =
         LocalCluster.hosting(1, 0, host -> new Counter(host, false)).withoutTls().start()) {
-      assertThat(cluster.client().invokeUnordered(new byte[1])).isEmpty();
-      assertThat(cluster.client().invokeUnordered(new byte[2])).isEmpty();
+      assertThat(cluster.client().invokeUnordered(new byte[] {READ})).isEmpty();
+      assertThat(cluster.client().invokeUnordered(new byte[] {READ, 0})).isEmpty();
+      assertThat(cluster.client().invokeOrdered(new byte[] {READ})).isEmpty();
+      assertThat(cluster.client().invokeOrdered(new byte[] {READ, 0})).isEmpty();
       assertThat(add(cluster, 1)).isEqualTo("1 1 v1");
     }
   }

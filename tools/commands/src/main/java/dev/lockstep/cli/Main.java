@@ -6,6 +6,7 @@ import dev.lockstep.cli.backup.BackupCommand;
 import dev.lockstep.cli.backup.LogCommand;
 import dev.lockstep.cli.backup.RestoreCommand;
 import dev.lockstep.cli.cluster.LeaderCommand;
+import dev.lockstep.cli.cluster.OutOfMemoryExit;
 import dev.lockstep.cli.cluster.RepairCommand;
 import dev.lockstep.cli.cluster.ReplayCommand;
 import dev.lockstep.cli.cluster.ReplicaCommand;
@@ -113,6 +114,9 @@ public final class Main implements Runnable {
     System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "2");
     LogRotation.start(warning -> System.err.println("lockstep: " + warning));
     rememberJavaOptions();
+    if (args.length > 0 && args[0].equals("replica")) {
+      OutOfMemoryExit.install();
+    }
     CommandLine command = commandLine(args);
     System.exit(areText(args, command) ? command.execute(args) : BAD_INPUT);
   }

@@ -49,7 +49,11 @@ public final class JvmLauncher implements Launcher {
     List<String> own = ManagementFactory.getRuntimeMXBean().getInputArguments();
     String given = System.getenv(JavaOptions.VARIABLE);
     JavaOptions remembered = remembered(process);
-    List<String> options = remembered.command(own, given);
+    List<String> options = new ArrayList<>(remembered.command(own, given));
+    if (process.arguments().indexOf("replica") == 0) {
+      // As in the script. If the operator has given the option too, that one stays.
+      options.remove("-XX:+ExitOnOutOfMemoryError");
+    }
     String classPath = System.getProperty("java.class.path");
     command.addAll(
         classPath.endsWith(".jar") && !classPath.contains(File.pathSeparator)

@@ -201,7 +201,9 @@ public final class ReplicaCommand implements Callable<Integer> {
     }
     // Last, so that it is what 'lockstep up' shows of the log.
     report("replica " + id + " stopped: " + reason);
-    return STOPPED_BY_ITSELF;
+    return reason.contains(OutOfMemoryError.class.getName())
+        ? OutOfMemoryExit.CODE
+        : STOPPED_BY_ITSELF;
   }
 
   /** Returns why the replica stopped. An interrupt stops it, as a signal does. */
