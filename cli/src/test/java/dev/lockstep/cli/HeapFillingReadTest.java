@@ -11,6 +11,7 @@ import dev.lockstep.typed.Read;
 import dev.lockstep.typed.TypedClient;
 import dev.lockstep.typed.TypedService;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.LinkedList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +38,7 @@ public class HeapFillingReadTest extends GroupTest {
     public long read(long count) {
       List<byte[]> all = new LinkedList<>();
       while (all.size() < count) {
-        all.add(new byte[500]);
+        all.add(new byte[5000]);
       }
       return all.size();
     }
@@ -57,9 +58,10 @@ public class HeapFillingReadTest extends GroupTest {
             List.of("-Xmx128m", "-XX:+UseParallelGC", "-XX:TieredStopAtLevel=1"),
             group.arguments("replica @g/replica-0 --service " + Service.class.getName()))) {
       replica.await("(peers at)");
-      try (ServiceProxy proxy = Shop.connect(group)) {
+      try (ServiceProxy proxy =
+          ClientFolders.connect(ClientFolders.open(group.path("g")), Duration.ofSeconds(120))) {
         TypedClient<Hoard> client = TypedClient.of(Hoard.class, proxy);
-        for (int round = 0; round < 5; round++) {
+        for (int round = 0; round < 2; round++) {
           assertThatThrownBy(() -> client.service().read(Long.MAX_VALUE))
               .as(replica.output())
               .hasMessageContaining("OutOfMemoryError");

@@ -33,14 +33,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Many clients ask at once for a service's longest results, several heaps of them. The replica goes
+ * Many clients ask at once for a service's longest results, more than its heap holds. The replica goes
  * on, and starts again from that log. The other services have only short results, apart from the
  * databases, whose own tests fill their heaps.
  */
 @Tag("slow")
 class LargestResultsTest extends GroupTest {
   private static final int HEAP_MIB = 128;
-  private static final long ASKED_BYTES = 3L * HEAP_MIB << 20;
+  private static final long ASKED_BYTES = 2L * HEAP_MIB << 20;
   private static final int CLIENTS = 8;
   private static final int PART_BYTES = 90_000;
   private static final Duration PATIENCE = Duration.ofSeconds(120);

@@ -72,6 +72,7 @@ final class Dialer {
   private long delayMicros;
   private BooleanSupplier isQuiet = () -> false;
   private Consumer<Greeting> witness = answer -> {};
+  private boolean isOnce;
   private int failures;
   private int attempts;
   private long beganAt;
@@ -111,6 +112,12 @@ final class Dialer {
   Dialer witnessedBy(Consumer<Greeting> each) {
     witness = each;
     return this;
+  }
+
+  /** It makes one attempt, and logs no failure. Before {@link #start}. */
+  Dialer once() {
+    isOnce = true;
+    return quietWhile(() -> true);
   }
 
   /** Why the replica refused the last attempt that has ended, if it did. Any thread. */
@@ -189,7 +196,7 @@ final class Dialer {
   }
 
   private void again(long waitedMicros) {
-    if (closed) {
+    if (closed || isOnce) {
       return;
     }
     int doublings = Math.min(failures, 20);

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import java.util.function.IntToLongFunction;
@@ -91,6 +92,7 @@ public final class PeerLinks implements AutoCloseable {
   /** Of those who dial, how often they may. */
   private final Map<Integer, ReconnectRate> rates = new ConcurrentHashMap<>();
 
+  private List<Endpoint> endpoints = List.of();
   private volatile boolean closed;
   private volatile Set<Integer> removed = Set.of();
   private volatile WireVersions versions = WireVersions.PEERS;
@@ -173,7 +175,7 @@ public final class PeerLinks implements AutoCloseable {
     return config.self > id
         ? new Dialer(setup, other, connection -> adopt(connection, id), () -> versions)
             .delayedBy(delays.applyAsLong(id))
-            .witnessedBy(answer -> origins.onGreeting(id, answer))
+            .witnessedBy(answer -> origins.onAnswer(id, answer))
             .quietWhile(() -> removed.contains(id))
         : null;
   }
@@ -186,7 +188,41 @@ public final class PeerLinks implements AutoCloseable {
   public CompletableFuture<InetSocketAddress> start() {
     CompletableFuture<InetSocketAddress> bound = doorman.bind(config.host, config.port);
     loop.execute(() -> setEndpoints(config.others));
+    if (config.tls != null) {
+      loop.execute(this::knockLater);
+    }
     return bound;
+  }
+
+  private void knockLater() {
+    if (!closed && !loop.isShuttingDown()) {
+      loop.schedule(this::knock, config.limits.idleMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /**
+   * The lowest replica dials nobody, so a clone of it would stay unseen. It therefore greets those
+   * that do not dial it. They refuse it, and compare its process with the one that they are
+   * connected to.
+   */
+  private void knock() {
+    if (!closed && endpoints.stream().allMatch(other -> other.replica() > config.self)) {
+      for (Endpoint other : endpoints) {
+        if (!links.speaks(other.replica(), versions) && !removed.contains(other.replica())) {
+          new Dialer(setup, other, Connection::close, () -> versions)
+              .witnessedBy(answer -> origins.onGreeting(other.replica(), answer))
+              .once()
+              .start();
+        }
+      }
+    }
+    knockLater();
+  }
+
+  private void onKnock(int replica) {
+    if (links.speaks(replica, versions)) {
+      origins.onStillConnected(replica);
+    }
   }
 
   /**
@@ -203,6 +239,7 @@ public final class PeerLinks implements AutoCloseable {
       }
     }
     links.set(others);
+    endpoints = List.copyOf(others);
   }
 
   /** These are only dialed to learn of their removal: rarely, and without warnings. */
@@ -245,7 +282,8 @@ public final class PeerLinks implements AutoCloseable {
   /**
    * Whether two processes with this peer's key have lately connected in turns. Usually only
    * replicas with a lower number notice, because a clone dials them, and nobody dials the clone.
-   * Never without TLS, nor of a release before wire version 9. Any thread.
+   * All notice a clone of the lowest. Never without TLS, nor of a release before wire version 9.
+   * Any thread.
    */
   public boolean isCloned(int replica) {
     return origins.isCloned(replica);
@@ -334,6 +372,9 @@ public final class PeerLinks implements AutoCloseable {
       }
       if (key != null && config.trust.replicaOf(key) == hello.replica()) {
         origins.onGreeting(hello.replica(), hello);
+        if (hello.replica() < config.self && !loop.isShuttingDown()) {
+          loop.execute(() -> onKnock(hello.replica()));
+        }
       }
       Greeting.Reason stranger = config.group.refuse(hello.group());
       if (stranger != null) {

@@ -38,6 +38,9 @@ final class PeerOrigins {
   /** For each peer, the latest last. */
   private final Map<Integer, List<Sighting>> sightings = new HashMap<>();
 
+  /** For each peer that this replica dials, the process that accepted it last. */
+  private final Map<Integer, Long> answered = new HashMap<>();
+
   PeerOrigins(Digest cluster, Digest generation, LongSupplier nanos) {
     this.cluster = cluster;
     this.generation = generation;
@@ -54,6 +57,22 @@ final class PeerOrigins {
       if (hello.process() != 0) {
         onProcess(replica, hello.process());
       }
+    }
+  }
+
+  /** Takes such a greeting that answers this replica's own. */
+  synchronized void onAnswer(int replica, Greeting answer) {
+    onGreeting(replica, answer);
+    if (answer instanceof Greeting.ReplicaHello hello && hello.process() != 0) {
+      answered.put(replica, hello.process());
+    }
+  }
+
+  /** The connection with the process that answered last is still open, which is like a greeting. */
+  synchronized void onStillConnected(int replica) {
+    Long process = answered.get(replica);
+    if (process != null) {
+      onProcess(replica, process);
     }
   }
 

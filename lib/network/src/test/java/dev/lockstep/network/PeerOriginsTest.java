@@ -127,4 +127,29 @@ class PeerOriginsTest {
       assertThat(clone.links.isCloned(0)).isFalse();
     }
   }
+
+  @ParameterizedTest
+  @CsvSource({"a, false", "b, true"})
+  void aProcessThatKeepsKnockingBesideTheConnectedOneIsAClone(String knocking, boolean cloned) {
+    origins.onAnswer(1, new Greeting.ReplicaHello(CLUSTER, 0, 1, OURS, 'a'));
+    for (int knock = 0; knock < 3; knock++) {
+      assertThat(origins.isCloned(1)).isFalse();
+      greet(knocking);
+      origins.onStillConnected(1);
+    }
+    assertThat(origins.isCloned(1)).isEqualTo(cloned);
+  }
+
+  @Test
+  @Tag("integration")
+  void aCloneOfTheLowestReplicaIsSeenToo() {
+    NetworkLimits quick =
+        new NetworkLimits(
+            1 << 20, 1 << 20, 2 << 20, 2 << 20, 1000, 3000, 900, 256, 64, 1, 1, 20, 1000);
+    try (PeerCluster cluster = new PeerCluster(2, quick, true, Tls.bestProvider()).startAll()) {
+      await("connected", () -> cluster.node(1).isConnected(0));
+      cluster.startClone(0);
+      await("1 sees the clone", () -> cluster.node(1).links.isCloned(0));
+    }
+  }
 }

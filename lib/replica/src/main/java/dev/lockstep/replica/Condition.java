@@ -71,7 +71,13 @@ public record Condition(Code code, String message) {
         "Reduce the writes until it is ready, and check its disk, CPU and network."),
     CODE_FINDING(Severity.WARNING, "Correct it, or mark the place with @Deterministic."),
     MIGRATION_FAILED(
-        Severity.WARNING, "Deploy corrected code with a higher version, and switch again.");
+        Severity.WARNING, "Deploy corrected code with a higher version, and switch again."),
+    OTHER_GENERATION(
+        Severity.DEGRADED,
+        "Stop the replicas of the generation that was given up, and keep them from starting. Both generations may take writes."),
+    CLONED(
+        Severity.DEGRADED,
+        "Stop the copy, and keep it from starting. Until then that member counts as faulty.");
 
     private final Severity severity;
     private final String remedy;

@@ -34,6 +34,8 @@ final class Health {
           Code.MEMBER_UNAVAILABLE,
           Code.LINK_BROKEN,
           Code.LINK_POOR,
+          Code.OTHER_GENERATION,
+          Code.CLONED,
           Code.TRANSFER_REPEATS);
 
   private final int self;

@@ -35,6 +35,9 @@ final class HeapGuard {
   private @Nullable Object seen;
   private long usedBefore;
 
+  /** Only a new peak is a reason for another pause during the same read. */
+  private boolean wasPaused;
+
   /** The supplier gives another object for each read, and null between reads. */
   HeapGuard(
       Supplier<@Nullable Object> runningRead,
@@ -54,8 +57,12 @@ final class HeapGuard {
     if (read == null || read != seen) {
       seen = read;
       usedBefore = used;
+      wasPaused = false;
     } else if (used - usedBefore > (heapBytes - used) / DANGEROUS_PART) {
       usedBefore = pauseDuring(read, used);
+      wasPaused = true;
+    } else if (!wasPaused) {
+      usedBefore = Math.min(usedBefore, used); // garbage was collected
     }
   }
 

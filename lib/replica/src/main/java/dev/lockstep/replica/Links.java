@@ -48,6 +48,16 @@ public interface Links {
   /** Whether the link to a peer loses packets or is congested. */
   boolean isPoor(int peer);
 
+  /** Whether a process with this peer's key has lately greeted from another generation. */
+  default boolean isOfAnotherGeneration(int peer) {
+    return false;
+  }
+
+  /** Whether two processes with this peer's key have lately been running at once. */
+  default boolean isCloned(int peer) {
+    return false;
+  }
+
   /** How many client identities are connected. */
   int clients();
 }

@@ -31,7 +31,8 @@ final class MemberEvidence {
   private int poorLooks;
 
   /** What is known at one moment. */
-  record Sight(boolean isConnected, PeerStatus peer, CoreStatus own, boolean isOutvoted) {}
+  record Sight(
+      boolean isConnected, PeerStatus peer, CoreStatus own, boolean isOutvoted, boolean isCloned) {}
 
   /**
    * Due at each look.
@@ -76,7 +77,9 @@ final class MemberEvidence {
     long needed =
         Math.max(
             now.own.lastDelivered() - ReplicaStatus.FAR_BEHIND, now.own.view().firstInstance() - 1);
-    if (!answers(now) || now.peer.silentMicros() > SILENT_MICROS) {
+    if (now.isCloned) {
+      return Optional.of("runs twice");
+    } else if (!answers(now) || now.peer.silentMicros() > SILENT_MICROS) {
       return Optional.of("does not answer");
     } else if ((now.peer.signals() & (Signals.UNABLE | Signals.FAULTY)) != 0) {
       return Optional.of("says that it cannot vote or execute");

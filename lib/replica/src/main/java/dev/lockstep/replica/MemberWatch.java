@@ -27,17 +27,17 @@ final class MemberWatch {
   private final int self;
   private final ProtocolLoop protocol;
   private final IntPredicate isOutvoted;
-  private final IntPredicate isLinkPoor;
+  private final Links links;
   private final SortedMap<Integer, MemberEvidence> members = new TreeMap<>();
   private final Streak linksBroken = new Streak();
   private final Streak tooFew = new Streak();
   private boolean wasLevel;
 
-  MemberWatch(int self, ProtocolLoop protocol, IntPredicate isOutvoted, IntPredicate isLinkPoor) {
+  MemberWatch(int self, ProtocolLoop protocol, IntPredicate isOutvoted, Links links) {
     this.self = self;
     this.protocol = protocol;
     this.isOutvoted = isOutvoted;
-    this.isLinkPoor = isLinkPoor;
+    this.links = links;
   }
 
   private Map<Integer, MemberEvidence.Sight> sights(Replica core) {
@@ -49,7 +49,11 @@ final class MemberWatch {
         sights.put(
             id,
             new MemberEvidence.Sight(
-                connected.contains(id), core.inspect().peer(id), own, isOutvoted.test(id)));
+                connected.contains(id),
+                core.inspect().peer(id),
+                own,
+                isOutvoted.test(id),
+                links.isCloned(id)));
       }
     }
     members.keySet().retainAll(sights.keySet());
@@ -63,7 +67,7 @@ final class MemberWatch {
   /** Returns the {@link Signals} of this replica's links. */
   long look(Replica core, boolean countsItself) {
     Map<Integer, MemberEvidence.Sight> sights = sights(core);
-    sights.forEach((id, sight) -> evidence(id).look(sight, wasLevel, isLinkPoor.test(id)));
+    sights.forEach((id, sight) -> evidence(id).look(sight, wasLevel, links.isPoor(id)));
     wasLevel = countsItself && highestHeard(core) <= core.lastDelivered() + core.view().window();
     Voters voters = voters(core);
     linksBroken.look(!voters.brokenLinks().isEmpty());
@@ -119,9 +123,27 @@ final class MemberWatch {
     return positions;
   }
 
+  /** What the greetings of these replicas have shown, learners included. */
+  static List<Condition> ofIdentities(Links links, List<Integer> peers) {
+    List<Condition> all = new ArrayList<>();
+    for (int id : peers) {
+      if (links.isOfAnotherGeneration(id)) {
+        all.add(
+            Code.OTHER_GENERATION.because(
+                "replica "
+                    + id
+                    + " runs in another generation of this group, from before or after a restore"));
+      }
+      if (links.isCloned(id)) {
+        all.add(Code.CLONED.because("two processes run with the keys of replica " + id));
+      }
+    }
+    return all;
+  }
+
   List<Condition> conditions(Replica core) {
     Voters voters = voters(core);
-    List<Condition> all = new ArrayList<>();
+    List<Condition> all = new ArrayList<>(ofIdentities(links, core.peers()));
     if (!voters.reachesQuorum()) {
       all.add(
           Code.NO_QUORUM.because(

@@ -206,6 +206,16 @@ final class NetworkLinks implements Links {
   }
 
   @Override
+  public boolean isOfAnotherGeneration(int peer) {
+    return peers.isOfAnotherGeneration(peer);
+  }
+
+  @Override
+  public boolean isCloned(int peer) {
+    return peers.isCloned(peer);
+  }
+
+  @Override
   public int clients() {
     return routes.clients();
   }

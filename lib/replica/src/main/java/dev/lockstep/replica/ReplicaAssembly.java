@@ -188,7 +188,7 @@ public final class ReplicaAssembly {
             done -> loop.execute(() -> protocol.onChecked(done)),
             failStop::stop);
     MemberWatch members =
-        new MemberWatch(self, protocol, serviceWatch.divergence()::isOutvoted, links::isPoor);
+        new MemberWatch(self, protocol, serviceWatch.divergence()::isOutvoted, links);
     Health health =
         new Health(self, members, log, care.probe(), serviceWatch, environment::nanoTime);
     status = new StatusReport(given, protocol, links, executor, serviceWatch, health, failStop);

@@ -28,6 +28,9 @@ class HeapGuardTest {
 
   @Test
   void othersStandStillUntilAReadThatFillsTheHeapHasEnded() throws InterruptedException {
+    used = 990;
+    guard.look();
+    used = 100;
     guard.look();
     used = 200;
     guard.look();

@@ -9,6 +9,8 @@ import dev.lockstep.protocol.replica.CoreStatus;
 import dev.lockstep.protocol.replica.PeerStatus;
 import dev.lockstep.protocol.replica.transfer.TransferStatus;
 import dev.lockstep.protocol.view.View;
+import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +29,8 @@ class MemberEvidenceTest {
       long at = 100 + look * instances;
       CoreStatus own =
           new CoreStatus(VIEW, 0, true, at, false, false, true, 0, 0, 0, TransferStatus.NONE);
-      MemberEvidence.Sight sight = new MemberEvidence.Sight(true, atInstance.apply(at), own, false);
+      MemberEvidence.Sight sight =
+          new MemberEvidence.Sight(true, atInstance.apply(at), own, false, false);
       evidence.look(sight, true, false);
       fault = evidence.fault(sight).orElse("");
     }
@@ -57,10 +60,37 @@ class MemberEvidenceTest {
     CoreStatus own =
         new CoreStatus(VIEW, 0, true, 100, false, false, true, 0, 0, 0, TransferStatus.NONE);
     PeerStatus old = new PeerStatus(0, true, 0, 0, 10, 0);
-    evidence.look(new MemberEvidence.Sight(false, old, own, false), true, false);
-    assertThat(evidence.fault(new MemberEvidence.Sight(true, old, own, false)))
+    evidence.look(new MemberEvidence.Sight(false, old, own, false, false), true, false);
+    assertThat(evidence.fault(new MemberEvidence.Sight(true, old, own, false, false)))
         .contains("is behind");
     PeerStatus level = new PeerStatus(0, true, 0, 0, 100, 0);
-    assertThat(evidence.fault(new MemberEvidence.Sight(true, level, own, false))).isEmpty();
+    assertThat(evidence.fault(new MemberEvidence.Sight(true, level, own, false, false))).isEmpty();
+  }
+
+  @Test
+  void aMemberThatCouldNotElectALeaderOrRunsTwiceDoesNotCount() {
+    assertThat(after(0, at -> new PeerStatus(0, true, 0, 0, at, Signals.UNABLE)))
+        .contains("cannot vote");
+    CoreStatus own = CoreStatus.before(VIEW);
+    PeerStatus level = new PeerStatus(0, true, 0, 0, 0, 0);
+    assertThat(new MemberEvidence().fault(new MemberEvidence.Sight(true, level, own, false, true)))
+        .contains("runs twice");
+  }
+
+  @Test
+  void anotherGenerationAndACloneAreNamedAndDegradeTheReplica() {
+    Links links =
+        (Links)
+            Proxy.newProxyInstance(
+                Links.class.getClassLoader(),
+                new Class<?>[] {Links.class},
+                (self, method, peer) ->
+                    peer[0].equals(method.getName().equals("isCloned") ? 2 : 1));
+    List<Condition> found = MemberWatch.ofIdentities(links, List.of(1, 2, 3));
+    assertThat(found)
+        .extracting(Condition::code)
+        .containsExactly(Condition.Code.OTHER_GENERATION, Condition.Code.CLONED)
+        .allMatch(code -> code.severity() == Condition.Severity.DEGRADED);
+    assertThat(found.get(1).message()).contains("replica 2");
   }
 }
