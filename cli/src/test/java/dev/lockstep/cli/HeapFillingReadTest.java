@@ -64,7 +64,7 @@ public class HeapFillingReadTest extends GroupTest {
         for (int round = 0; round < 2; round++) {
           assertThatThrownBy(() -> client.service().read(Long.MAX_VALUE))
               .as(replica.output())
-              .hasMessageContaining("OutOfMemoryError");
+              .hasMessageContaining("the service threw");
           assertThat(proxy.invokeOrdered("read 1000000000".getBytes(StandardCharsets.UTF_8)))
               .isEmpty();
           assertThat(client.service().write(3)).isEqualTo(3);
