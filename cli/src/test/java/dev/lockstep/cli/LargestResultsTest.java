@@ -28,14 +28,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Many clients ask at once for a service's longest results, more than its heap holds. The replica goes
- * on, and starts again from that log. The other services have only short results, apart from the
- * databases, whose own tests fill their heaps.
+ * Many clients ask at once for a service's longest results, more than its heap holds. The replica
+ * goes on, and starts again from that log. The other services have only short results, apart from
+ * the databases, whose own tests fill their heaps.
  */
 @Tag("slow")
 class LargestResultsTest extends GroupTest {
@@ -48,6 +49,14 @@ class LargestResultsTest extends GroupTest {
   private byte[] query = {};
   private int resultBytes;
 
+  /** Secrets need four replicas. The others run in this JVM. */
+  private final List<ServingCommand> others = new ArrayList<>();
+
+  @AfterEach
+  void stopOthers() {
+    others.forEach(ServingCommand::close);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "kv, init, --service kv",
@@ -55,16 +64,21 @@ class LargestResultsTest extends GroupTest {
     "kv, init --ledger, --service kv",
     "map, init, --service map",
     "echo, init, --service echo",
-    "etcd, etcd init, ''",
+    "etcd, etcd init --quota 16MiB, ''",
     "shards, shards init-group, ''",
-    "contract, contract init, ''",
-    "secret, secret init, ''"
+    "contract, contract init --quota 16MiB, ''",
+    "secret, secret init --quota 16MiB, ''"
   })
   void aSmallHeapOutlivesThem(String service, String init, String options) throws Exception {
-    group.ok(init + " @g --faults 0 --base-port " + group.basePort());
+    int faults = service.equals("secret") ? 1 : 0;
+    group.ok(init + " @g --faults " + faults + " --base-port " + group.basePort());
     group.edit(
         "g/cluster.yaml",
         text -> text.replaceFirst("reply-cache-bytes: \\d+ \\w+", "reply-cache-bytes: 8 MiB"));
+    for (int id = 1; id <= 3 * faults; id++) {
+      others.add(
+          ServingCommand.onThread(group.path(""), group.arguments("replica @g/replica-" + id)));
+    }
     try (ServingCommand replica = start(options)) {
       findLongest(service);
       assertThat(resultBytes).isGreaterThan(60_000);

@@ -12,7 +12,7 @@ import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Delivery;
-import dev.lockstep.protocol.state.BatchResults;
+import dev.lockstep.protocol.replica.delivery.BatchResults;
 import dev.lockstep.replica.ServiceWork.Executed;
 import dev.lockstep.storage.CommandMarker;
 import java.util.Arrays;

@@ -16,11 +16,15 @@ import java.util.Set;
  * sequence, are under way, and end with exactly one result.
  */
 final class Calls {
+  /** After an ordered read was crowded out, reads are not ordered for being late for so long. */
+  private static final long CROWDED_MICROS = 10_000_000;
+
   private final ClientConfig config;
   private final RequestSender sender;
   private final ReplyQuorum quorum;
   private final ClientActions actions;
   private long nextRead;
+  private long crowdedUntil = Long.MIN_VALUE;
 
   /** Sessions with queued calls that may find room, in turn. */
   private final Set<Session> waiting = new LinkedHashSet<>();
@@ -240,7 +244,7 @@ final class Calls {
   void onReadTimeout(Pending read) {
     boolean isSplit = read.ballot.isSplit(read.comparator());
     long due = RequestSender.sum(read.launchedAt, sender.readTimes().timeoutMicros());
-    if (!isSplit && (sender.areReadsThrottled() || sender.now() < due)) {
+    if (!isSplit && (sender.areReadsThrottled() || sender.now() < Math.max(due, crowdedUntil))) {
       read.orderAt = sender.after(config.timing().readTimeoutMicros());
       if (sender.now() < due) {
         read.orderAt = Math.min(read.orderAt, due);
@@ -296,14 +300,18 @@ final class Calls {
           onPast(pending, ClientResult.executed(value));
         }
       }
-      case FORGOTTEN ->
-          onPast(
-              pending,
-              pending.wasRead && !pending.wasRefusedAsRead
-                  ? ClientResult.CROWDED_OUT
-                  : ClientResult.of(Status.FORGOTTEN));
+      case FORGOTTEN -> onForgotten(pending);
       case CONFLICT -> onPast(pending, ClientResult.of(Status.CONFLICT));
       default -> throw new IllegalStateException("no place was executed with " + answer.outcome());
+    }
+  }
+
+  private void onForgotten(Pending pending) {
+    if (pending.wasRead && !pending.wasRefusedAsRead) {
+      crowdedUntil = sender.after(CROWDED_MICROS);
+      onPast(pending, ClientResult.CROWDED_OUT);
+    } else {
+      onPast(pending, ClientResult.of(Status.FORGOTTEN));
     }
   }
 

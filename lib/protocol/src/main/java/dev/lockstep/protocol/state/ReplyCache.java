@@ -39,7 +39,7 @@ import java.util.function.Supplier;
  */
 public final class ReplyCache implements ReplicatedPart {
   /** What a held reply costs beside its result: objects and references, roughly. */
-  static final int OVERHEAD_BYTES = 128;
+  public static final int OVERHEAD_BYTES = 128;
 
   private record Session(long id, ClientId client, Recent<HeldReply> replies) {}
 
@@ -55,7 +55,7 @@ public final class ReplyCache implements ReplicatedPart {
   /** Everything that is held, in the order of positions. */
   private final Line<HeldReply> byPosition = new Line<>();
 
-  /** Results of the current batch that came without their bytes; see {@link BatchResults}. */
+  /** Results of the current batch that came without their bytes; they count until its end. */
   private final List<HeldReply> dropped = new ArrayList<>();
 
   private long heldBytes;

@@ -382,6 +382,8 @@ class BundlerTest {
 
     Request again = assertSent("a").get(0);
     assertThat(again.kind()).isEqualTo(Request.Kind.UNORDERED);
+    harness.at(harness.now / MILLI + 5_000);
+    assertThat(turn()).extracting(Request::kind).doesNotContain(Request.Kind.ORDERED);
     harness.plainFrom(QUORUM, again, Outcome.REFUSED);
     harness.plainFrom(QUORUM, assertSent("a").get(0), Outcome.FORGOTTEN);
     assertEnded("a FORGOTTEN");

@@ -8,6 +8,7 @@ import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Delivery;
+import dev.lockstep.protocol.replica.delivery.BatchResults;
 import dev.lockstep.protocol.view.Extensions;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.RulesVersion;

@@ -1,7 +1,8 @@
-package dev.lockstep.protocol.state;
+package dev.lockstep.protocol.replica.delivery;
 
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Delivery;
+import dev.lockstep.protocol.state.ReplyCache;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import java.util.ArrayDeque;
