@@ -64,10 +64,10 @@ class LargestResultsTest extends GroupTest {
     "kv, init --ledger, --service kv",
     "map, init, --service map",
     "echo, init, --service echo",
-    "etcd, etcd init --quota 16MiB, ''",
+    "etcd, etcd init --heap 128MiB, ''",
     "shards, shards init-group, ''",
-    "contract, contract init --quota 16MiB, ''",
-    "secret, secret init --quota 16MiB, ''"
+    "contract, contract init --heap 128MiB, ''",
+    "secret, secret init --heap 128MiB, ''"
   })
   void aSmallHeapOutlivesThem(String service, String init, String options) throws Exception {
     int faults = service.equals("secret") ? 1 : 0;

@@ -148,9 +148,16 @@ public record RunConfig(
   /** Draws a configuration. */
   public static RunConfig draw(long seed, Restrictions restrictions) {
     RunConfig usual = new RunConfigDraw(seed, restrictions).draw();
-    return PlotDraw.of(usual)
-        .orElseGet(
-            () -> LeaseDraw.apply(StoreDraw.apply(QuietDraw.apply(StrandedDraw.apply(usual)))));
+    return TimeDraw.apply(
+        PlotDraw.of(usual)
+            .orElseGet(
+                () ->
+                    LeaseDraw.apply(StoreDraw.apply(QuietDraw.apply(StrandedDraw.apply(usual))))));
+  }
+
+  /** Whether the plan has a fault of this class. */
+  public boolean has(Fault fault) {
+    return faults.stream().anyMatch(each -> each.fault() == fault);
   }
 
   /** Whether the service has a store with rolling checkpoints. */
