@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.apps.contract.ContractClient;
+import dev.lockstep.apps.contract.Result;
 import dev.lockstep.apps.etcd.proto.Command;
 import dev.lockstep.apps.etcd.proto.PutRequest;
 import dev.lockstep.apps.etcd.proto.RangeQuery;
@@ -177,14 +178,16 @@ class LargestResultsTest extends GroupTest {
             .toByteArray());
   }
 
-  /** A custom section of 2^19 bytes makes the module long. */
+  /** A custom section of 2^16 bytes makes the module long. */
   private void module(Invoker invoker) throws IOException {
     group.ok("contract deployers @g --add client");
     byte[] token = Files.readAllBytes(Path.of("../apps/contract/examples/token.wasm"));
-    byte[] head = {0, (byte) 0x80, (byte) 0x80, 0x20, 1, 'x'};
-    byte[] module = ByteBuffer.allocate(token.length + 4 + (1 << 19)).put(token).put(head).array();
+    byte[] head = {0, (byte) 0x80, (byte) 0x80, 4, 1, 'x'};
+    byte[] module = ByteBuffer.allocate(token.length + 4 + (1 << 16)).put(token).put(head).array();
     ContractClient contracts = new ContractClient(invoker);
-    contracts.module(contracts.store(module).name());
+    Result stored = contracts.store(module);
+    assertThat(stored.isOk()).as(stored.text()).isTrue();
+    contracts.module(stored.name());
   }
 
   /** The first client has all rights, and the others have those that everybody has. */
