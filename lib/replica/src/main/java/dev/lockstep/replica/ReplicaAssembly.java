@@ -58,7 +58,7 @@ public final class ReplicaAssembly {
   private StoredState stored;
 
   private CheckpointHost checkpoints;
-  private ServiceExecutor executor;
+  private volatile ServiceExecutor executor;
   private ServiceWatch serviceWatch;
   private SignatureWorker signatures;
   private StatusReport status;
@@ -178,7 +178,7 @@ public final class ReplicaAssembly {
             given.firstView().limits().replyCacheBytes(),
             counters,
             environment,
-            results -> loop.execute(() -> protocol.onResults(results)),
+            results -> loop.execute(() -> take(results)),
             failStop::stop);
     serviceWatch = new ServiceWatch(given, environment, log, stored, executor, failStop::stop);
     serviceWatch.bindTo(registry);
@@ -189,7 +189,7 @@ public final class ReplicaAssembly {
             done -> loop.execute(() -> protocol.onChecked(done)),
             failStop::stop);
     MemberWatch members =
-        new MemberWatch(self, protocol, serviceWatch.divergence()::isOutvoted, links::isPoor);
+        new MemberWatch(self, protocol, serviceWatch.divergence()::isOutvoted, links);
     Health health =
         new Health(self, members, log, care.probe(), serviceWatch, environment::nanoTime);
     status = new StatusReport(given, protocol, links, executor, serviceWatch, health, failStop);
@@ -218,6 +218,11 @@ public final class ReplicaAssembly {
     views.forEach(view -> records.add(new Record.Certified(view)));
     records.addAll(found.records());
     return found.with(records);
+  }
+
+  private void take(List<ServiceWork.Result> results) {
+    protocol.onResults(results);
+    executor.onTaken(results);
   }
 
   private void tellDeadline() {
@@ -346,6 +351,11 @@ public final class ReplicaAssembly {
 
   ServiceExecutor executor() {
     return executor;
+  }
+
+  /** See {@link ServiceExecutor#runningRead}. Also before the start. */
+  Object runningRead() {
+    return executor == null ? null : executor.runningRead();
   }
 
   ServiceWatch serviceWatch() {
