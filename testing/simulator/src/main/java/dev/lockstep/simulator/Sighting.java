@@ -121,6 +121,9 @@ public sealed interface Sighting {
   /** All transient faults are over from here on; Byzantine replicas go on. */
   record Healed() implements Sighting {}
 
+  /** After that, a correct member still repairs its files, and cannot take part. */
+  record Repairing() implements Sighting {}
+
   /**
    * The state of the group, several times per timeout after the network has healed.
    *

@@ -197,6 +197,7 @@ final class Assembly extends AllFacts {
             self,
             genesis,
             views,
+            clock,
             out,
             log,
             regency,

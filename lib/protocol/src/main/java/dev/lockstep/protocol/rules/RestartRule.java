@@ -101,6 +101,13 @@ public interface RestartRule {
     return true;
   }
 
+  /**
+   * Whether a start in crash mode waits for what each member has seen of this replica (trace F105).
+   */
+  default boolean awaitsWitnesses() {
+    return true;
+  }
+
   /** Whether what a peer shows counts as this replica's own word (trace F103). */
   default boolean isOwnWord(boolean isSigned) {
     return isSigned;

@@ -46,7 +46,7 @@ public final class NeedlessChangeChecker implements Observer {
         && seen.delivery().instance() > delivered) {
       delivered = seen.delivery().instance();
       hasDecided |= now >= settledAt;
-    } else if (sighting instanceof Healed) {
+    } else if (sighting instanceof Healed || sighting instanceof Sighting.Repairing) {
       healed(now);
     }
   }

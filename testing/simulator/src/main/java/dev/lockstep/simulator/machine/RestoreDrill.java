@@ -189,9 +189,7 @@ final class RestoreDrill {
       }
       DataFolder survivor = node.machine().disk().copy();
       if (node.isRunning() && survivor.checkpoints().stream().allMatch(each -> each <= reached)) {
-        survivor.keep(
-            each ->
-                !(each instanceof Record.Decided decided && decided.batch().instance() > reached));
+        survivor.keep(each -> precedes(each, reached + 1));
       }
       Backup backup = backUpOrNull(survivor);
       if (backup != null) {
@@ -222,6 +220,14 @@ final class RestoreDrill {
       }
     }
     return carried;
+  }
+
+  /** Whether a log that lacks the decision of this instance can hold the record (RULES 26). */
+  private boolean precedes(Record record, long undecided) {
+    long horizon = undecided + world.config().view().window();
+    return !(record instanceof Record.Decided decided && decided.batch().instance() >= undecided)
+        && !(record instanceof Record.Wrote wrote && wrote.instance() >= horizon)
+        && !(record instanceof Record.Locked lock && lock.instance() >= horizon);
   }
 
   /** A survivor has locked it in the regency that decided it, so no other value can rank higher. */

@@ -41,8 +41,7 @@ final class SimLinks implements Links {
 
   @Override
   public void send(int peer, Message.ReplicaMessage message) {
-    // What an old copy says before it has heard anybody is lost.
-    if (!environment.isAlive() || machine.isOldCopy()) {
+    if (!environment.isAlive() || (machine.isOldCopy() && isHidden(message))) {
       return;
     }
     process.beforeAction();
@@ -54,6 +53,23 @@ final class SimLinks implements Links {
       environment.spend(Costs.sent(Costs.bytes(leaves)));
       network.send(id, peer, leaves, environment.reached());
     }
+  }
+
+  /**
+   * An old copy is a faulty replica until it notices, and the checkers expect a correct one. So its
+   * messages are lost, except for its votes and testimony in crash mode, where they must not come.
+   */
+  private boolean isHidden(Message.ReplicaMessage message) {
+    if (!world.config().view().byzantine()) {
+      return !(message instanceof Message.Propose
+          || message instanceof Message.Accept
+          || message instanceof Message.Stop
+          || message instanceof Message.StopData
+          || message instanceof Message.Sync);
+    } else if (message instanceof Message.Sync) {
+      world.saw(new Sighting.Received(id, id, message));
+    }
+    return true;
   }
 
   @Override

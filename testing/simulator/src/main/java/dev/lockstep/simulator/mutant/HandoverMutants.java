@@ -74,6 +74,20 @@ final class HandoverMutants {
                   }
                 })
             .huntedIn(Mutants.ANY.withFault("old-copy")),
+        Mutants.breaks(
+                "witnesses-not-awaited",
+                "in crash mode an old copy testifies before it has heard all members (F105)")
+            .in(
+                RestartRule.class,
+                new RestartRule() {
+                  @Override
+                  public boolean awaitsWitnesses() {
+                    return false;
+                  }
+                })
+            .onlyIn(
+                "OldCopyTest",
+                "the member that has seen no later vote must also lag, and be heard first"),
         Mutants.breaks("doubt-on-hearsay", "a peer's word makes a replica give up its votes (F103)")
             .in(
                 RestartRule.class,

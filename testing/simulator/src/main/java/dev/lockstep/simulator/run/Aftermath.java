@@ -68,6 +68,7 @@ final class Aftermath {
     if (now < config.healAt() + REPAIR_MICROS
         && members().stream().anyMatch(node -> node.isUp() && !node.isRunning())) {
       repairedAt = now;
+      world.saw(new Sighting.Repairing());
       finalDeadline = now + config.livenessBound();
     }
     boolean done = true;

@@ -2,11 +2,15 @@ package dev.lockstep.simulator.scenario;
 
 import static dev.lockstep.simulator.scenario.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.histories.KvOperation;
+import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.simulator.adversary.follower.FalseMemories;
+import dev.lockstep.simulator.check.AgreementChecker;
 import dev.lockstep.simulator.script.Call;
+import dev.lockstep.simulator.script.MessageRule;
 import dev.lockstep.simulator.script.ScriptedClient;
 import dev.lockstep.simulator.script.ScriptedReplica;
 import dev.lockstep.simulator.script.SimCluster;
@@ -50,6 +54,43 @@ class OldCopyTest {
     assertThat(cluster.count(Event.BAD_SIGNATURE)).isPositive();
     assertThat(cluster.count(Event.LEARNER)).isZero();
     cluster.finish();
+  }
+
+  @Test
+  void inCrashModeItWaitsForTheMemberThatKnowsBetter() {
+    meetTheLaggardFirst(SimCluster.withReplicas(3));
+    assertThat(cluster.replica(2).count(Event.OLD_COPY)).isEqualTo(1);
+    Scenario.serve(cluster, alice, 2);
+    cluster.finish();
+  }
+
+  @Test
+  void otherwiseItAndALaggardDecideAnInstanceAgain() {
+    SimClusterBuilder broken =
+        SimCluster.withReplicas(3)
+            .variant(Broken.mutant("witnesses-not-awaited"))
+            .unchecked()
+            .observer(new AgreementChecker());
+    assertThatThrownBy(() -> meetTheLaggardFirst(broken)).hasMessageStartingWith("I1:");
+  }
+
+  /** Only replica 0 has seen the later votes of replica 2, and its messages take half a timeout. */
+  private void meetTheLaggardFirst(SimClusterBuilder group) {
+    cluster = group.crashMode().start();
+    alice = Scenario.client(cluster, "alice");
+    final ScriptedClient bob = Scenario.client(cluster, "bob");
+    final Runnable putBack = cluster.replica(2).copyFolder();
+    MessageRule cut = cluster.isolate(1);
+    Scenario.serve(cluster, alice, 5);
+    putBack.run();
+    final MessageRule slow = cluster.hold(said -> said.isFrom(0) || said.isTo(0));
+    cut.stop();
+    cluster.replica(2).restart();
+    bob.submit(KvOperation.add(8, 1));
+    cluster.inject(1, 2, new Message.Stop(1));
+    cluster.runFor(Scenario.TIMEOUT / 2);
+    slow.release();
+    cluster.runFor(SECOND);
   }
 
   /** The replica starts once without its volume, and then with it again. */

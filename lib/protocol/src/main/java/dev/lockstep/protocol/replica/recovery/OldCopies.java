@@ -18,6 +18,7 @@ import dev.lockstep.protocol.replica.facts.Incarnations;
 import dev.lockstep.protocol.replica.facts.PeerCosts;
 import dev.lockstep.protocol.replica.facts.Regency;
 import dev.lockstep.protocol.replica.facts.Voice;
+import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.rules.RestartRule;
 import dev.lockstep.protocol.view.Genesis;
@@ -42,11 +43,15 @@ public final class OldCopies {
   private static final class Peer {
     Message.Accept highest = NO_VOTE;
     int repetitions;
+
+    /** A STATUS has come since the start, and so has any evidence. */
+    boolean hasSpoken;
   }
 
   private final int self;
   private final Genesis genesis;
   private final ViewHistory views;
+  private final Clock clock;
   private final Outbox out;
   private final DecisionLog log;
   private final Regency regency;
@@ -61,11 +66,15 @@ public final class OldCopies {
   /** The highest instance that its data showed at the start. */
   private long remembered;
 
+  /** Until then it waits for the evidence of all members. */
+  private long unsureUntil = Long.MIN_VALUE;
+
   /** The listener gets the highest incarnation that was shown. */
   public OldCopies(
       int self,
       Genesis genesis,
       ViewHistory views,
+      Clock clock,
       Outbox out,
       DecisionLog log,
       Regency regency,
@@ -78,6 +87,7 @@ public final class OldCopies {
     this.self = self;
     this.genesis = genesis;
     this.views = views;
+    this.clock = clock;
     this.out = out;
     this.log = log;
     this.regency = regency;
@@ -90,9 +100,36 @@ public final class OldCopies {
     peers = views.perPeer(id -> new Peer());
   }
 
-  /** The replica has taken up its log. */
-  public void start() {
+  /**
+   * The replica has taken up its log. It waits so many microseconds for members that are silent.
+   */
+  public void start(long patience) {
+    if (!genesis.byzantine() && rule.awaitsWitnesses()) {
+      unsureUntil = clock.now() + patience;
+    }
     remembered = Math.max(log.last(), voice.votedBefore());
+  }
+
+  /**
+   * False for a message that could make an old copy vote or testify, before each member has had its
+   * say. Crash mode would not survive such a vote (trace F105). Peers repeat what is dropped.
+   */
+  public boolean admits(int from, Message.ReplicaMessage message) {
+    if (clock.now() >= unsureUntil) {
+      return true;
+    }
+    peers.of(from).hasSpoken |= message instanceof Message.Status;
+    if (voice.isLearner()
+        || views.certified().members().stream()
+            .allMatch(each -> each.replica() == self || peers.of(each.replica()).hasSpoken)) {
+      unsureUntil = Long.MIN_VALUE;
+      return true;
+    }
+    return !(message instanceof Message.Propose
+        || message instanceof Message.Stop
+        || message instanceof Message.StopData
+        || message instanceof Message.Sync
+        || message instanceof Message.Status);
   }
 
   /**

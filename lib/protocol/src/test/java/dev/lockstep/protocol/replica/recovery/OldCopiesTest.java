@@ -28,6 +28,7 @@ class OldCopiesTest {
           SELF,
           facts.genesis,
           facts.views,
+          facts.clock,
           facts.out,
           facts.log,
           facts.regency,
@@ -41,7 +42,7 @@ class OldCopiesTest {
   @BeforeEach
   void start() {
     facts.deliverUpTo(10);
-    copies.start();
+    copies.start(PartFixture.TIMEOUT);
   }
 
   private Message.Accept vote(long instance, int signer) {
