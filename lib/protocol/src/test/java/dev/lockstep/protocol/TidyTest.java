@@ -166,7 +166,7 @@ class TidyTest {
             .map(found -> found.group(1))
             .collect(Collectors.toCollection(TreeSet::new));
     matches(
-            Pattern.compile("interface Separate extends ReplicaMessage permits ([^{]+) \\{"),
+            Pattern.compile("interface Separate extends ReplicaMessage\\s+permits ([^{]+) \\{"),
             messages)
         .forEach(found -> declared.addAll(List.of(found.group(1).split(",\\s+"))));
     assertThat(declared).hasSizeGreaterThan(20);

@@ -62,13 +62,13 @@ final class DurabilityChecker implements Observer {
         start.records().stream().map(DurabilityChecker::name).collect(Collectors.toSet());
     long promised = highest(start.records(), Record.Promised.class, Record.Promised::regency);
     // A repair drops the votes up to the last decision that it knew of.
+    List<Record> known = new ArrayList<>(start.records());
+    if (log.isDamaged) {
+      known.addAll(log.confirmed);
+      log.pending.forEach(each -> known.add(each.record()));
+    }
     long settled =
-        Math.max(
-            checkpoint,
-            highest(
-                log.isDamaged ? log.confirmed : start.records(),
-                Record.Decided.class,
-                each -> each.batch().instance()));
+        Math.max(checkpoint, highest(known, Record.Decided.class, each -> each.batch().instance()));
     for (Record record : log.confirmed) {
       boolean isDue =
           (record instanceof Record.Promised promise && promise.regency() > promised)
