@@ -190,6 +190,9 @@ public final class Cluster {
     Set<Integer> wrongClocks = world.config().wrongClocks();
     int faulty = 0;
     for (int other = 0; other < nodes.length; other++) {
+      if (other != id && hosts[other] == null && nodes[other].machine().disk().isDamaged()) {
+        return false; // it may hold the last good copy of a record
+      }
       if (other != id
           && (hosts[other] != null
               || nodes[other].machine().isAmnesiac()

@@ -55,6 +55,15 @@ class TestifierTest {
     assertThat(only().regency()).isEqualTo(1);
   }
 
+  /** RULES 60. */
+  @Test
+  void anOldCopyThatHasNoticedSendsNothingThatItMadeBefore() {
+    install(1);
+    facts.voice.learn();
+    facts.becomeDurable();
+    assertThat(facts.sent).isEmpty();
+  }
+
   /** A promise for a regency that is over already opens nothing. */
   @Test
   void anOlderPromiseIsNoLicence() {
