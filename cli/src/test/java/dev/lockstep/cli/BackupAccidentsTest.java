@@ -68,6 +68,37 @@ class BackupAccidentsTest extends KvGroupTest {
     assertAllIsThere();
   }
 
+  @Test
+  void backupsOfTwoHistoriesAreNotCombined() throws IOException {
+    start("--replicas 3 --crash-only", 1000);
+    group.ok("down @g");
+    for (int id = 0; id < 3; id++) {
+      copy("g/replica-" + id + "/data", "old-" + id);
+    }
+    for (String backup : List.of("@g/replica-0 @b", "@g/replica-1 @other")) {
+      group.ok("up @g");
+      write(2, 10);
+      group.ok("down @g");
+      group.ok("backup " + backup);
+      for (int id = 0; id < 3; id++) {
+        group.delete("g/replica-" + id + "/data");
+        copy("old-" + id, "g/replica-" + id + "/data");
+      }
+    }
+    for (String option : List.of("--survivors", "--compare-with")) {
+      assertThat(group.refused(RESTORE + "--set-aside --dry-run " + option + " @other"))
+          .contains("hold different decisions");
+    }
+  }
+
+  private void copy(String from, String to) throws IOException {
+    try (Stream<Path> files = Files.walk(group.path(from))) {
+      for (Path file : files.toList()) {
+        Files.copy(file, group.path(to).resolve(group.path(from).relativize(file)));
+      }
+    }
+  }
+
   /** As a power failure does just after the reply: the votes are durable, and nothing after. */
   private void loseLastWritesDecision(int replica) throws IOException {
     Path data = group.path("g/replica-" + replica + "/data");

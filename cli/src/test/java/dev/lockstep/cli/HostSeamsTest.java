@@ -41,8 +41,10 @@ class HostSeamsTest {
       List.of(
           "AdminHttp",
           "BackupRequest",
+          "ClientGate",
           "Closing",
           "CoreConfig",
+          "DirectQueryServer",
           "FailStop",
           "FieldState",
           "OfflineReplica",

@@ -85,7 +85,7 @@ final class LogRecovery {
                 + ", and cluster.yaml is "
                 + config.configuration()
                 + " now. If the group was restored, restore the backup here too, with"
-                + " --set-aside. Otherwise that file was edited or belongs to another cluster; put back the"
+                + " --set-aside, or empty this folder if the restored group already runs. Otherwise that file was edited or belongs to another cluster; put back the"
                 + " original cluster.yaml, because replaying the log under another"
                 + " configuration could make replicas diverge");
       }

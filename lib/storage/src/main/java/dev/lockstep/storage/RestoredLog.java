@@ -44,7 +44,8 @@ public final class RestoredLog {
     if ((last.view() == null ? views.at(last.after() + 1) : last.view()).contains(replica)) {
       throw new LogException(
           ("the group was restored after instance %d, and %s ends before that: its restore was"
-                  + " interrupted or left out; restore the backup here too, with --set-aside")
+                  + " interrupted or left out; restore the backup here too, with --set-aside, or"
+                  + " empty this folder if the restored group already runs")
               .formatted(last.after(), data));
     }
   }

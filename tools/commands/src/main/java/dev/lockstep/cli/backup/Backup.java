@@ -205,6 +205,9 @@ public record Backup(
       } else if (!replicas.add(other.log().header().replica())) {
         throw new IOException(each + " is a second backup of the same replica; leave one out");
       }
+      for (Backup known : all) {
+        Forks.requireNone(known, other);
+      }
       all.add(other);
     }
     all.sort(Comparator.comparingLong(Backup::instance).reversed());

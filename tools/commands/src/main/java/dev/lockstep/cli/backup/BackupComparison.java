@@ -48,6 +48,7 @@ final class BackupComparison {
         throw new IOException(
             path + " is a second backup of the same replica, and so proves nothing");
       }
+      Forks.requireNone(backup, other);
       boolean isOlder = backup.checkpoint() < other.checkpoint();
       requireEqual(isOlder ? backup : other, isOlder ? other : backup);
     }

@@ -459,6 +459,7 @@ public final class RestoreCommand implements Callable<Integer> {
               + " with --forget-later-decisions --join %s, before any replica is started.%n",
           elsewhere,
           plan.joinCode()
+              + (setsAside ? " --set-aside" : "")
               + (until == null ? "" : " --until " + until)
               + (survivors.isEmpty() ? "" : " and the same --survivors"));
     }

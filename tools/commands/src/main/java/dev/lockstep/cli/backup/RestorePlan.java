@@ -215,7 +215,8 @@ final class RestorePlan {
               .formatted(target.path(), last().after(), backup.path(), backup.instance()));
     } else if (!resumes && !couldJoin()) {
       throw new IOException(
-          "that restore is over here, and joining it again would give two histories one name; leave --join out to begin another one");
+          "that restore is over here, and joining it again would give two histories one name; a replica that was left out"
+              + " needs only an empty data folder. Leave --join out to begin another restore, which discards the writes since");
     }
   }
 

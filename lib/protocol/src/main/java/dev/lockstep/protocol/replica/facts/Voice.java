@@ -28,6 +28,10 @@ import dev.lockstep.protocol.view.View;
  * only once it has delivered all that it may have delivered before a restart.
  */
 public final class Voice {
+  /** Ends the reason for a halt at a decision that the group contradicts. */
+  public static final String BEYOND_FAULTS =
+      ". More than f replicas were faulty, absent or on old copies of their data. Keep this replica's data: it may hold acknowledged writes that the others lack";
+
   private final Genesis genesis;
   private final DecisionLog log;
   private final Regency regency;
