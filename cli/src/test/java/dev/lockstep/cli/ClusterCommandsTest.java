@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -120,7 +121,7 @@ class ClusterCommandsTest {
     down = run("down", dir());
     assertThat(down.code).isZero();
     assertThat(down.out).contains("replica 0: ended", "replica 3: does not run");
-    assertThat(zero.isAlive()).isFalse();
+    assertThat(zero.onExit()).succeedsWithin(Duration.ofSeconds(10)); // it may not be reaped yet
     assertThat(cluster().resolve("replica-0/replica.pid")).doesNotExist();
     assertThat(run("down", dir()).out).contains("replica 0: does not run");
   }
