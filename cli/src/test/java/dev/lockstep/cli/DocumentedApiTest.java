@@ -73,7 +73,8 @@ class DocumentedApiTest {
           "protocol.replica.kernel.Timers",
           "sql.bench.Bank",
           "sql.history.Event",
-          "sql.history.Outcome");
+          "sql.history.Outcome",
+          "storage.Environment");
 
   private static List<String> api;
 

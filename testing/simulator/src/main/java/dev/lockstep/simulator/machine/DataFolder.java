@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -269,6 +270,19 @@ public final class DataFolder {
   /** Whether neither damage nor a loss of unsynced data has happened since the last start. */
   boolean isSound() {
     return !isDamaged && !hasRebooted;
+  }
+
+  /** Whether its log lacks a decision after the newest checkpoint, as it does during a transfer. */
+  boolean hasGap() {
+    long newest = checkpoints().stream().reduce(0L, Math::max);
+    LongSummaryStatistics after =
+        records().stream()
+            .filter(Record.Decided.class::isInstance)
+            .mapToLong(each -> ((Record.Decided) each).batch().instance())
+            .filter(each -> each > newest)
+            .distinct()
+            .summaryStatistics();
+    return after.getCount() > 0 && after.getMax() > newest + after.getCount();
   }
 
   public boolean isDamaged() {

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Takes real backups of copies of the disks as they are now, and restores from them.
  *
  * <ul>
- *   <li>B2: a backup of an undamaged folder succeeds. After damage it fails, or reaches as far.
+ *   <li>B2: a backup of an undamaged folder succeeds, except during a transfer. After damage it
+ *       fails, or reaches as far.
  *   <li>B3: a restore that is killed at any call leaves a folder that refuses to start or has the
  *       whole state, and it can be repeated.
  *   <li>B4: if the quorum were lost now, a restore would keep each decided value that a survivor
@@ -111,7 +112,7 @@ final class RestoreDrill {
     } catch (LogException.Empty nothing) {
       return null;
     } catch (IOException e) {
-      if (source.isSound()) {
+      if (source.isSound() && !source.hasGap()) {
         throw new Violation("B2", "the backup of a sound folder fails: " + e);
       }
       world.figures().happened("backup-refused");
