@@ -326,9 +326,12 @@ public final class DataFolder {
     }
   }
 
-  /** Bits flip in any record of the log. Returns false if there is none. */
+  /**
+   * Bits flip in any record of the log. Returns false if there is none, or after a power cut, when
+   * damage at the end would pass for a torn write.
+   */
   boolean rot(SplittableRandom random) {
-    List<LogReader.Entry> entries = entries();
+    List<LogReader.Entry> entries = hasRebooted ? List.of() : entries();
     if (!entries.isEmpty()) {
       damage(List.of(entries.get(random.nextInt(entries.size()))), random);
     }
