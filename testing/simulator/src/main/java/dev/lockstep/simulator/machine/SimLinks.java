@@ -62,7 +62,7 @@ final class SimLinks implements Links {
   private boolean isHidden(Message.ReplicaMessage message) {
     if (!world.config().view().byzantine()) {
       return !(message instanceof Message.Propose
-          || message instanceof Message.Accept
+          || (message instanceof Message.Accept vote && !isRepeated(vote))
           || message instanceof Message.Stop
           || message instanceof Message.StopData
           || message instanceof Message.Sync);
@@ -70,6 +70,16 @@ final class SimLinks implements Links {
       world.saw(new Sighting.Received(id, id, message));
     }
     return true;
+  }
+
+  /** A vote that its data holds is as harmless as a late message. */
+  private boolean isRepeated(Message.Accept vote) {
+    return process.assembly().found().records().stream()
+        .anyMatch(
+            each ->
+                each instanceof Record.Wrote wrote
+                    && wrote.instance() == vote.instance()
+                    && wrote.regency() == vote.regency());
   }
 
   @Override
