@@ -91,6 +91,7 @@ class SeedsTest {
 
   /** Once failed: what one client flooded was forwarded in place of what another one waited for. */
   @Test
+  @Tag("integration")
   void nobodyIsLeftOutBesideAFlood() {
     assertThat(run(771067, 771067, Restrictions.free()).failures()).isEmpty();
   }

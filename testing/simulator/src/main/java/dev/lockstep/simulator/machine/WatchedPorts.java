@@ -233,7 +233,8 @@ record WatchedPorts(World world, Machine machine, ReplicaProcess process, Action
 
   @Override
   public void loseVotes() {
-    if (!machine.isOldCopy() && machine.isCorrect()) {
+    // One that still recovers may have claimed an incarnation, and crashed before it stored that.
+    if (!machine.isAmnesiac() && machine.isCorrect()) {
       world.fail(new Violation("A1", "replica " + machine.id() + " doubts its sound data"));
     }
     ports.loseVotes();

@@ -38,6 +38,7 @@ class DefaultsAtADistanceTest {
   }
 
   @Test
+  @Tag("integration")
   void largeRepliesAreAsQuickAsSmallOnes() {
     LabResult small = run(Load.writes(0, 30), 0);
     LabResult large = run(new Load(0, 30, 0, 0, 1024), 0);

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class LabTest {
   @Test
+  @Tag("integration")
   void someAssignmentsMeetTheModel() {
     List<Expected> rows = rows();
     IntStream.range(0, rows.size())

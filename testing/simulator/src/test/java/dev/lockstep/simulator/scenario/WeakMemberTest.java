@@ -9,6 +9,7 @@ import dev.lockstep.simulator.script.MessageRule;
 import dev.lockstep.simulator.script.SimCluster;
 import java.util.HashSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One member or client with a bad link or clock costs the others little. */
@@ -54,6 +55,7 @@ class WeakMemberTest {
 
   /** Trace F69. */
   @Test
+  @Tag("integration")
   void aSlowLinkCarriesFewDecisionsTwice() {
     assertThat(decisionsSentFor1500(Variant.standard())).isLessThan(2_300);
     assertThat(decisionsSentFor1500(Broken.mutant("fixed-patience"))).isGreaterThan(2_600);
