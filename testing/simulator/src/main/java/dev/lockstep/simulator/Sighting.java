@@ -121,7 +121,9 @@ public sealed interface Sighting {
   /** All transient faults are over from here on; Byzantine replicas go on. */
   record Healed() implements Sighting {}
 
-  /** After that, a correct member still repairs its files, and cannot take part. */
+  /**
+   * After that, a correct member still repairs its files or proves a state, and cannot take part.
+   */
   record Repairing() implements Sighting {}
 
   /**

@@ -364,7 +364,7 @@ final class Assembly extends AllFacts {
         peers,
         timeouts,
         List.of(syncFollower, testimony, stops, certifier),
-        new VoteResender(genesis, out, window, regency, pool, costs),
+        new VoteResender(genesis, out, window, regency, voice, pool, costs),
         server,
         timing.statusPeriod());
   }

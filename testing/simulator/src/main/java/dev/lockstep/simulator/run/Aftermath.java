@@ -23,6 +23,9 @@ final class Aftermath {
    */
   private static final long REPAIR_MICROS = 40_000_000;
 
+  /** A stalled group takes the checkpoint that proves a state after 6.4 s (RULES 59). */
+  private static final long PROOF_MICROS = 8_000_000;
+
   private final Cluster cluster;
   private final World world;
   private final RunConfig config;
@@ -70,6 +73,10 @@ final class Aftermath {
       repairedAt = now;
       world.saw(new Sighting.Repairing());
       finalDeadline = now + config.livenessBound();
+    } else if (now < config.healAt() + PROOF_MICROS
+        && members().stream()
+            .anyMatch(node -> node.isRunning() && node.replicaOrNull().status().isTentative())) {
+      world.saw(new Sighting.Repairing());
     }
     boolean done = true;
     boolean served = now >= config.calmUntil() && (changes == null || !changes.isChanging());

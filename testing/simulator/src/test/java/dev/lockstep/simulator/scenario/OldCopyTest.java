@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.histories.KvOperation;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Seen;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.simulator.adversary.follower.FalseMemories;
 import dev.lockstep.simulator.check.AgreementChecker;
@@ -64,6 +65,47 @@ class OldCopyTest {
     cluster.finish();
   }
 
+  /** A peer may send a STATUS on a new channel before it has heard of that channel. */
+  @Test
+  void aStatusDoesNotStandForTheEvidence() {
+    cluster = SimCluster.withReplicas(3).crashMode().start();
+    alice = Scenario.client(cluster, "alice");
+    final Runnable putBack = cluster.replica(2).copyFolder();
+    Scenario.serve(cluster, alice, 30);
+    putBack.run();
+    final MessageRule late = cluster.hold(said -> said.is(Seen.class));
+    cluster.replica(2).restart();
+    cluster.runFor(Scenario.TIMEOUT / 4);
+    cluster.inject(1, 2, new Message.Stop(1));
+    cluster.runFor(Scenario.TIMEOUT / 4);
+    assertThat(cluster.sent(said -> said.isFrom(2) && said.is(Message.StopData.class))).isEmpty();
+    late.release();
+    cluster.runUntil(() -> cluster.replica(2).count(Event.OLD_COPY) > 0);
+    cluster.finish();
+  }
+
+  @Test
+  void itDoesNotRepeatTheVotesOfTheCopyOnceItKnows() {
+    cluster = SimCluster.withReplicas(4).start();
+    alice = Scenario.client(cluster, "alice");
+    MessageRule open = cluster.hold(said -> said.is(Message.Accept.class));
+    alice.submit(KvOperation.add(7, 1));
+    cluster.runFor(Scenario.TIMEOUT / 4);
+    final Runnable putBack = cluster.replica(1).copyFolder();
+    open.release();
+    Scenario.serve(cluster, alice, 30);
+    putBack.run();
+    cluster.hold(said -> said.isTo(1) && !said.is(Seen.class));
+    cluster.replica(1).restart();
+    cluster.runUntil(() -> cluster.replica(1).count(Event.OLD_COPY) > 0);
+    long noticed = cluster.now();
+    cluster.runFor(SECOND);
+    cluster.inject(2, 1, new Message.Status(0, 0, 0, true, 0, 0, 0, 0));
+    cluster.runFor(SECOND);
+    assertThat(cluster.sent(said -> said.isFrom(1) && said.at() > noticed && said.instance() > 0))
+        .isEmpty();
+  }
+
   @Test
   void otherwiseItAndALaggardDecideAnInstanceAgain() {
     SimClusterBuilder broken =
@@ -76,6 +118,7 @@ class OldCopyTest {
 
   /** Only replica 0 has seen the later votes of replica 2, and its messages take half a timeout. */
   private void meetTheLaggardFirst(SimClusterBuilder group) {
+
     cluster = group.crashMode().start();
     alice = Scenario.client(cluster, "alice");
     final ScriptedClient bob = Scenario.client(cluster, "bob");

@@ -13,6 +13,7 @@ import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.PeerCosts;
 import dev.lockstep.protocol.replica.facts.Regency;
 import dev.lockstep.protocol.replica.facts.Slot;
+import dev.lockstep.protocol.replica.facts.Voice;
 import dev.lockstep.protocol.replica.facts.Window;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.Resends;
@@ -29,6 +30,7 @@ public final class VoteResender implements Resends {
   private final Outbox out;
   private final Window window;
   private final Regency regency;
+  private final Voice voice;
   private final RequestPool pool;
   private final PeerCosts costs;
 
@@ -37,12 +39,14 @@ public final class VoteResender implements Resends {
       Outbox out,
       Window window,
       Regency regency,
+      Voice voice,
       RequestPool pool,
       PeerCosts costs) {
     this.genesis = genesis;
     this.out = out;
     this.window = window;
     this.regency = regency;
+    this.voice = voice;
     this.pool = pool;
     this.costs = costs;
   }
@@ -67,7 +71,9 @@ public final class VoteResender implements Resends {
       }
       return;
     }
-    if (slot.openSince < 0 || slot.openSince > lack.openBefore()) {
+    if (slot.openSince < 0
+        || slot.openSince > lack.openBefore()
+        || voice.hasLostVotes(slot.instance)) {
       return;
     }
     if (regency.leads(slot.instance)

@@ -149,6 +149,11 @@ public final class Voice {
     return may;
   }
 
+  /** Whether it has given up its votes on the instance, such as those that an old copy holds. */
+  public boolean hasLostVotes(long instance) {
+    return isLearner() || instance <= muteUntil;
+  }
+
   /** False if this process has certainly cast no vote on the instance. */
   public boolean mayHaveVoted(long instance) {
     return firstVotable <= instance && instance <= lastVotable;

@@ -111,12 +111,16 @@ public final class InstanceHost implements Instances {
 
     @Override
     public void broadcastWrite(long instance, long inRegency, Digest digest) {
-      out.broadcast(new Message.Write(instance, inRegency, digest));
+      if (!voice.hasLostVotes(instance)) {
+        out.broadcast(new Message.Write(instance, inRegency, digest));
+      }
     }
 
     @Override
     public void broadcastAccept(long instance, long inRegency, Digest digest, Bytes signature) {
-      out.broadcast(new Message.Accept(instance, inRegency, digest, signature));
+      if (!voice.hasLostVotes(instance)) {
+        out.broadcast(new Message.Accept(instance, inRegency, digest, signature));
+      }
     }
 
     @Override

@@ -44,7 +44,7 @@ public final class OldCopies {
     Message.Accept highest = NO_VOTE;
     int repetitions;
 
-    /** A STATUS has come since the start, and so has any evidence. */
+    /** It has said what it has seen, since the start. */
     boolean hasSpoken;
   }
 
@@ -118,7 +118,7 @@ public final class OldCopies {
     if (clock.now() >= unsureUntil) {
       return true;
     }
-    peers.of(from).hasSpoken |= message instanceof Message.Status;
+    peers.of(from).hasSpoken |= message instanceof Seen;
     if (voice.isLearner()
         || views.certified().members().stream()
             .allMatch(each -> each.replica() == self || peers.of(each.replica()).hasSpoken)) {
@@ -161,7 +161,8 @@ public final class OldCopies {
       known.repetitions--;
       Message.Accept vote = known.highest.instance() > 0 ? known.highest : certifiedVoteOf(peer);
       Claim claim = new Claim(peer, incarnations.of(peer), incarnations.signatureOf(peer));
-      if (vote.instance() > 0 || claim.incarnation() > 0) {
+      // In crash mode the peer waits for this, even if it shows nothing.
+      if (vote.instance() > 0 || claim.incarnation() > 0 || !genesis.byzantine()) {
         out.send(peer, new Seen(claim, views.at(vote.instance()).id(), vote));
       }
     }

@@ -18,7 +18,13 @@ class VoteResenderTest {
   private final PartFixture facts = new PartFixture(0);
   private final VoteResender resender =
       new VoteResender(
-          facts.genesis, facts.out, facts.window, facts.regency, facts.pool, facts.costs);
+          facts.genesis,
+          facts.out,
+          facts.window,
+          facts.regency,
+          facts.voice,
+          facts.pool,
+          facts.costs);
 
   private Slot open(long instance) {
     facts.open(instance);
