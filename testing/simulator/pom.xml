@@ -32,5 +32,9 @@
       <groupId>dev.lockstep</groupId>
       <artifactId>lockstep-replica</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-typed</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -147,6 +147,9 @@ class SimService implements SingleExecutable, Recoverable, VersionedService {
     note(context.serviceVersion());
     inForce = context.serviceVersion();
     changeStore();
+    if (store != null) {
+      note(store.call(state.history, context));
+    }
     KvOperation operation = KvOperation.decodeOrNull(new Bytes(command));
     if (operation == null) {
       return new byte[0];
@@ -206,6 +209,9 @@ class SimService implements SingleExecutable, Recoverable, VersionedService {
   public void onUpgrade(int version) {
     note(version);
     changeStore();
+    if (store != null) {
+      store.onUpgrade(version);
+    }
     if (view.rulesVersion() >= RulesVersion.FOURTH
         && Math.floorMod(world.config().seed() + view.serviceVersion(), 3) == 0) {
       world.figures().happened("migration-failed");
