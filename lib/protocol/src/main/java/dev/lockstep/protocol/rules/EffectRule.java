@@ -15,9 +15,4 @@ public interface EffectRule {
   default boolean isOutvoted(int members, View view) {
     return members > view.faults();
   }
-
-  /** Whether the effects of an execution count. On an unverified state they may be forged. */
-  default boolean counts(boolean isVerified) {
-    return isVerified;
-  }
 }

@@ -92,7 +92,7 @@ final class StorageMutants {
                         return STANDARD.isDecision(instance, offered, any -> true);
                       }
                     }))
-            .huntedIn(BFT.withFault("decay")),
+            .huntedIn(BFT.withFault("decay").withAdversary("false-effects")),
         breaks("repair-without-digest", "a peer's word replaces a damaged piece")
             .at(
                 repairing(
@@ -102,7 +102,7 @@ final class StorageMutants {
                         return true;
                       }
                     }))
-            .huntedIn(BFT.withStore().withFault("decay")),
+            .huntedIn(BFT.withStore().withFault("decay").withAdversary("false-effects")),
         // The log.
         breaks("confirmed-in-the-queue", "records count that the log's thread has not written yet")
             .at(confirmingEarly(record -> true))

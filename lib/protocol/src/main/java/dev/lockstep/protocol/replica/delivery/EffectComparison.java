@@ -74,7 +74,7 @@ public final class EffectComparison {
 
   /** The checksum is as in {@link RecentEffects}. */
   public void onExecuted(long instance, long checksum) {
-    if (rule.counts(!voice.isTentative())) {
+    if (!voice.isTentative()) {
       if (instance != own.last() + 1) {
         peers.forEachState(Peer::startOver);
       }
@@ -96,7 +96,7 @@ public final class EffectComparison {
   }
 
   private boolean isCounted() {
-    return rule.counts(voice.mayPush());
+    return voice.mayPush();
   }
 
   private long next(int peer) {
