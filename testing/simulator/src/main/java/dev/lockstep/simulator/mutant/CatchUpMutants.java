@@ -100,9 +100,7 @@ final class CatchUpMutants {
                     return false;
                   }
                 })
-            .onlyIn(
-                "StalledTransferTest",
-                "few runs need the vote of a replica whose state only one peer can confirm"),
+            .huntedIn(BFT.withChanges().withFault("unconfirmed")),
         stalls("trickle-is-progress", "single old decisions put off a state transfer (F91)")
             .in(
                 ProgressRule.class,

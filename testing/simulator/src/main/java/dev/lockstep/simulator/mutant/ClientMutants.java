@@ -111,8 +111,6 @@ final class ClientMutants {
                     return time - previousTime;
                   }
                 })
-            .onlyIn(
-                "SessionsOutliveOutagesTest",
-                "a session may expire in any run, and its client then opens another"));
+            .huntedIn(ANY.withFault("key-retry")));
   }
 }

@@ -2,6 +2,7 @@ package dev.lockstep.simulator.mutant;
 
 import dev.lockstep.protocol.rules.RestartRule;
 import dev.lockstep.protocol.rules.TransferRule;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.adversary.follower.FalseMemories;
 import dev.lockstep.simulator.plan.Restrictions;
 import java.util.List;
@@ -85,9 +86,7 @@ final class HandoverMutants {
                     return false;
                   }
                 })
-            .onlyIn(
-                "OldCopyTest",
-                "the member that has seen no later vote must also lag, and be heard first"),
+            .huntedIn(Mutants.ANY.withMode(View.Mode.CRASH).withFault("old-copy")),
         Mutants.breaks("doubt-on-hearsay", "a peer's word makes a replica give up its votes (F103)")
             .in(
                 RestartRule.class,

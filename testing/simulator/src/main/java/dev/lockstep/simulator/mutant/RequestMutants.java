@@ -172,7 +172,7 @@ final class RequestMutants {
                         reply.outcome() == Outcome.BUSY
                             ? with(reply, Outcome.EXPIRED, reply.instance(), false)
                             : reply))
-            .huntedIn(FULL));
+            .huntedIn(ANY.withAdversary("client-flood")));
   }
 
   /** Circumstances in which every time is right. */

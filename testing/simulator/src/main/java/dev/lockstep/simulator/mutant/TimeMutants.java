@@ -25,7 +25,7 @@ final class TimeMutants {
                     return false;
                   }
                 })
-            .onlyIn(TEST, "in drawn runs, the next call reaches the deadline"),
+            .huntedIn(Mutants.ANY.withAdversary("no-fillers")),
         Mutants.stalls(
                 "slow-clock-excuses",
                 "a leader gets any time for a deadline by saying that its clock is behind")
