@@ -6,17 +6,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.protocol.bytes.Digest;
-import dev.lockstep.protocol.record.Record;
 import dev.lockstep.storage.LastBackup;
-import dev.lockstep.storage.LogReader;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.UserPrincipal;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -38,21 +33,22 @@ class BackupAccidentsTest extends KvGroupTest {
     write(15, 10);
     group.ok("down @g");
     group.delete("g/replica-" + first, "g/replica-0");
-    loseLastWritesDecision(1);
+    LostDecision.ofLastCall(group, 1, 0);
     assertThat(group.run("backup @g/replica-1 @b").err()).contains("may lack acknowledged writes");
     String restore = "--set-aside --replace 0," + first;
     if (Files.exists(group.path("g/replica-2"))) {
       assertThat(group.json("log verify @b").path("vouched").asBoolean()).isFalse();
-      assertThat(group.ok(RESTORE + restore + " --dry-run")).contains("made them up");
-      loseLastWritesDecision(2);
+      assertThat(group.ok(RESTORE + restore + " --dry-run"))
+          .contains("made them up", "were a quorum");
+      LostDecision.ofLastCall(group, 2, 0);
       group.ok("backup @g/replica-2 @other");
       assertThat(group.refused(RESTORE + "--survivors @b")).contains("same replica");
       restore += " --survivors @other";
     }
 
-    assertThat(group.ok(RESTORE + restore))
-        .contains("have voted up to")
-        .doesNotContain("made them up");
+    String said = group.ok(RESTORE + restore);
+    assertThat(said).contains("have voted up to").doesNotContain("made them up");
+    assertThat(said.contains("were a quorum")).isEqualTo(options.contains("crash"));
     for (Path replica : ClusterDirectory.open(group.path("g")).replicas()) {
       if (!hasLeader && replica.endsWith("replica-" + (first + 1))) {
         Files.move(replica, group.path("late")); // so that a leader change must find the value
@@ -95,40 +91,6 @@ class BackupAccidentsTest extends KvGroupTest {
     try (Stream<Path> files = Files.walk(group.path(from))) {
       for (Path file : files.toList()) {
         Files.copy(file, group.path(to).resolve(group.path(from).relativize(file)));
-      }
-    }
-  }
-
-  /** As a power failure does just after the reply: the votes are durable, and nothing after. */
-  private void loseLastWritesDecision(int replica) throws IOException {
-    Path data = group.path("g/replica-" + replica + "/data");
-    LogReader log =
-        new LogReader(data, ClusterDirectory.open(group.path("g")).view().codecLimits());
-    List<LogReader.Entry> writes = new ArrayList<>();
-    log.read(
-        new LogReader.Visitor() {
-          @Override
-          public void onEntry(LogReader.Entry entry) {
-            if (entry.record() instanceof Record.Decided decided
-                && decided.bodies().stream().anyMatch(body -> body.kind().isCall())) {
-              writes.add(entry);
-            }
-          }
-
-          @Override
-          public void onProblem(String problem) {
-            throw new AssertionError(problem);
-          }
-        });
-    LogReader.Entry last = writes.get(writes.size() - 1);
-    try (FileChannel segment = FileChannel.open(log.segments().get(0), StandardOpenOption.WRITE)) {
-      segment.truncate(last.offset());
-    }
-    Files.deleteIfExists(data.resolve("log.summary"));
-    long instance = ((Record.Decided) last.record()).batch().instance();
-    for (Path checkpoint : files("g/replica-" + replica + "/data", ".*ckpt")) {
-      if (Long.parseLong(checkpoint.getFileName().toString().replaceAll("\\D", "")) >= instance) {
-        Files.delete(checkpoint);
       }
     }
   }

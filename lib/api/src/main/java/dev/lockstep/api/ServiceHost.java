@@ -51,8 +51,9 @@ public interface ServiceHost {
   }
 
   /**
-   * For each restore of the group from a backup, the backup's instance; ascending. Restores under
-   * rules version 1 are left out. An ordered command may depend on the entries below its own
+   * For each restore of the group from a backup, the last instance that was kept; ascending. That
+   * is the backup's, or the last one that the survivors of a lost quorum had voted for. Restores
+   * under rules version 1 are left out. An ordered command may depend on the entries below its own
    * instance only, because the others were not there when it first ran.
    */
   default List<Long> restores() {
@@ -60,8 +61,8 @@ public interface ServiceHost {
   }
 
   /**
-   * As {@link #restores}, with those under rules version 1. The state and the replies must not
-   * depend on them.
+   * The backup's instance for each restore, also for those under rules version 1. The state and the
+   * replies must not depend on them.
    */
   default List<Long> allRestores() {
     return restores();

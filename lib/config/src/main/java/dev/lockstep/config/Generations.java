@@ -7,12 +7,19 @@ import dev.lockstep.protocol.view.View;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** What the entries {@code restored} of a configuration say about the group's histories. */
 @NullMarked
 public final class Generations {
+  /** Marks an id whose second word ends with the number of instances that its restore carried. */
+  private static final long CARRIES = 0x4341_5252_4945_0000L;
+
+  private static final long COUNT = 0xffff;
+
   private Generations() {}
 
   /**
@@ -22,6 +29,68 @@ public final class Generations {
   public static Digest newId(Digest ended) {
     SecureRandom random = new SecureRandom();
     return new Digest(random.nextLong(), random.nextLong(), ended.c(), ended.d());
+  }
+
+  /**
+   * The id of a generation whose first instances order what the survivors of a lost quorum had
+   * voted for. Their number takes the place of half the random bits. In the id, it is covered by
+   * the generation's name, and clients of earlier releases can still read {@code cluster.yaml} and
+   * trust files.
+   */
+  public static Digest newId(Digest ended, int carried) {
+    Digest id = newId(ended);
+    return carried == 0 ? id : new Digest(id.a(), CARRIES | carried, id.c(), id.d());
+  }
+
+  /**
+   * The last instance whose requests were made before a restore. A later restore may have cut them
+   * short.
+   */
+  private static long lastInstanceBefore(Domains group, int restore) {
+    return group.restored().stream()
+        .skip(restore)
+        .mapToLong(
+            each ->
+                each.after() + ((each.id().b() & ~COUNT) == CARRIES ? each.id().b() & COUNT : 0))
+        .min()
+        .orElseThrow();
+  }
+
+  private static int restoresBeforeRequests(Domains group, long instance) {
+    int count = group.restored().size();
+    while (count > 0 && lastInstanceBefore(group, count - 1) >= instance) {
+      count--;
+    }
+    return count;
+  }
+
+  /**
+   * The generation in which the requests of an instance were made, and whose name their signatures
+   * have.
+   */
+  public static Digest nameOfRequests(Domains group, long instance) {
+    return new Domains(
+            group.founding(), group.restored().subList(0, restoresBeforeRequests(group, instance)))
+        .now();
+  }
+
+  /**
+   * The view whose members and managers have signed for the requests of an instance.
+   *
+   * @param ordering orders the instance
+   * @param before the view that it has followed, if any
+   */
+  public static View viewOfRequests(
+      Domains group, long instance, View ordering, @Nullable View before) {
+    boolean isTooNew =
+        group.restored().stream()
+            .skip(restoresBeforeRequests(group, instance))
+            .anyMatch(
+                each ->
+                    each.view() != null
+                        && each.view().id() == ordering.id()
+                        && each.after() < instance);
+    return isTooNew && before != null ? before : ordering;
   }
 
   /** Whether the group's last restore ended this generation. */
@@ -44,15 +113,16 @@ public final class Generations {
   }
 
   /**
-   * The backups' instances, for the restores that continued under rules version 2. A group that has
-   * switched to that version gets a view with each restore.
+   * The last instance whose requests were made before each restore that continued under rules
+   * version 2. A group that has switched to that version gets a view with each restore.
    */
   public static List<Long> restoresUnderSecondRules(Domains group, View first) {
-    return group.restored().stream()
+    return IntStream.range(0, group.restored().size())
         .filter(
             each ->
-                Objects.requireNonNullElse(each.view(), first).rulesVersion() > RulesVersion.FIRST)
-        .map(Domains.Restored::after)
+                Objects.requireNonNullElse(group.restored().get(each).view(), first).rulesVersion()
+                    > RulesVersion.FIRST)
+        .mapToObj(each -> lastInstanceBefore(group, each))
         .toList();
   }
 }

@@ -57,10 +57,13 @@ public final class ManagerApprovals {
     this(config, view, Long.MAX_VALUE);
   }
 
-  /** For a command at an instance, which this view orders. */
+  /** For a command at an instance, which was made in this view. */
   public ManagerApprovals(ClusterConfig config, View view, long instance) {
     boolean followsView = view.rulesVersion() > RulesVersion.FIRST;
-    cluster = followsView ? config.domains().at(instance) : config.clusterDigest();
+    cluster =
+        followsView
+            ? Generations.nameOfRequests(config.domains(), instance)
+            : config.clusterDigest();
     managers = followsView ? view.managers() : config.managers();
     verifier = new ClusterVerifier(cluster, Map.of(), List.of());
   }

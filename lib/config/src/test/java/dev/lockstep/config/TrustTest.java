@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TrustTest {
   private static final ClusterKeys KEYS = ClusterKeys.generate(4);
   private static final ReplicaCredentials JOINER = ReplicaCredentials.generate("replica-4");
-  private static final ClusterConfig CLUSTER = cluster();
+  static final ClusterConfig CLUSTER = cluster();
 
   /** Replica 4 has taken the place of replica 0. */
   private static final CertifiedView SECOND = second(0, 1, 2);

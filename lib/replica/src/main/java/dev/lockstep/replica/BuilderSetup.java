@@ -5,6 +5,7 @@ import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.StoredValues;
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.Generations;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.config.ViewProofs;
@@ -205,6 +206,14 @@ final class BuilderSetup implements ReplicaSetup {
   @Override
   public ExecutionListener prepareService() {
     given.approvals.prepare(given.service);
-    return batch -> given.approvals.enter(batch.instance(), batch.view());
+    Domains domains = given.cluster.domains();
+    return batch -> {
+      View signers =
+          Generations.viewOfRequests(domains, batch.instance(), batch.view(), batch.viewBefore());
+      given.approvals.enter(batch.instance(), signers);
+      if (given.service instanceof ViewFollower follower) {
+        follower.enter(signers);
+      }
+    };
   }
 }

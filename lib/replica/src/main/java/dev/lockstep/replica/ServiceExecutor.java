@@ -576,9 +576,7 @@ final class ServiceExecutor {
     last =
         last.withServiceVersion(
             versions.enter(inForce, last, thrown.isVerified(), marker, migrationUndo));
-    if (service instanceof ViewFollower follower) {
-      follower.enter(delivery.view());
-    }
+
     keys.begin(delivery);
     BatchOutbox outbox = new BatchOutbox(resultBytes);
     timer.fire(last, setBack, outbox, marker, failures);

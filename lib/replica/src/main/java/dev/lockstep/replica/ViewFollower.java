@@ -8,7 +8,8 @@ import org.jspecify.annotations.NullMarked;
 public interface ViewFollower {
   /**
    * Called on the executing thread before each batch, also when the log is replayed. The view is
-   * the one that ordered the batch, so it is the same on all replicas.
+   * the one that ordered the batch, or the one before a restore that has carried the batch. It is
+   * the same on all replicas.
    */
   void enter(View view);
 }

@@ -17,6 +17,7 @@ import java.util.Set;
  * @param view orders the instance; null only in a delivery that a test made
  * @param disturbed sessions that an OPEN of the batch closes, or in which the protocol executes a
  *     request of the batch itself
+ * @param viewBefore the one that {@code view} has followed, or null
  */
 public record Delivery(
     long instance,
@@ -26,10 +27,24 @@ public record Delivery(
     int leader,
     List<Command> commands,
     View view,
-    Set<Long> disturbed) {
+    Set<Long> disturbed,
+    View viewBefore) {
   public Delivery {
     commands = List.copyOf(commands);
     disturbed = Set.copyOf(disturbed);
+  }
+
+  /** Without the view before. */
+  public Delivery(
+      long instance,
+      long timestampMicros,
+      Digest nonceSeed,
+      long regency,
+      int leader,
+      List<Command> commands,
+      View view,
+      Set<Long> disturbed) {
+    this(instance, timestampMicros, nonceSeed, regency, leader, commands, view, disturbed, null);
   }
 
   /** Of a batch that has nothing but commands. */

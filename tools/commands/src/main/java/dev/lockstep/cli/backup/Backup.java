@@ -12,6 +12,9 @@ import dev.lockstep.protocol.port.Divergence;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
 import dev.lockstep.protocol.view.Domains;
+import dev.lockstep.protocol.view.QuorumRule;
+import dev.lockstep.protocol.view.QuorumSystem;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.CarriedValues;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
@@ -212,6 +215,19 @@ public record Backup(
     }
     all.sort(Comparator.comparingLong(Backup::instance).reversed());
     return all;
+  }
+
+  /**
+   * Whether the members without a backup could have decided the instance after the first backup's.
+   */
+  static boolean othersAreQuorum(List<Backup> survivors) throws IOException {
+    View view = survivors.get(0).views.at(survivors.get(0).instance + 1);
+    QuorumSystem quorums = new QuorumSystem(view, QuorumRule.STANDARD);
+    long others = -1L >>> (Long.SIZE - view.size());
+    for (Backup each : survivors) {
+      others &= ~quorums.bit(each.log().header().replica());
+    }
+    return quorums.isVoteQuorum(others);
   }
 
   /** Chooses among its undecided votes and those of survivors that reach no further. */

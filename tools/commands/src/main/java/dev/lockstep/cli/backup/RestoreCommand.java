@@ -192,7 +192,7 @@ public final class RestoreCommand implements Callable<Integer> {
     saved.warnIfStale(out);
     sayOrigin(out, kept, provenance);
     provenance.doubt(kept.views().at(kept.instance()), today).ifPresent(out::println);
-    sayCarried(out, kept, carried);
+    sayCarried(out, given, kept, carried);
     Backup.warnOf(DivergenceMarks.read(saved.state()), out);
     if (kept.instance() < saved.instance()) {
       out.printf(
@@ -277,8 +277,14 @@ public final class RestoreCommand implements Callable<Integer> {
       }
     }
     for (RestoreTarget replica : lacking) {
-      if (target.view().rulesVersion() > RulesVersion.FIRST) {
-        ReleaseMark.addTo(replica.replica().path(), target.view().rulesVersion());
+      // An earlier release would execute carried requests as if they had been made after the
+      // restore.
+      int mark =
+          Math.max(
+              target.view().rulesVersion(),
+              carried.values().isEmpty() ? RulesVersion.FIRST : RulesVersion.FOURTH);
+      if (mark > RulesVersion.FIRST) {
+        ReleaseMark.addTo(replica.replica().path(), mark);
       }
       StateCopy.Result made = replica.restore(kept, carried, spec.commandLine().getErr());
       plan.finish(replica.replica().path());
@@ -307,11 +313,16 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private static void sayCarried(PrintWriter out, Backup kept, CarriedValues carried) {
+  private static void sayCarried(
+      PrintWriter out, List<Backup> given, Backup kept, CarriedValues carried) throws IOException {
     if (!carried.values().isEmpty()) {
       out.printf(
           "The survivors have voted up to instance %d. The restored group orders those requests first, because they may have been acknowledged; --until %d leaves them out.%n",
           kept.instance() + carried.values().size(), kept.instance());
+    }
+    if (!carried.values().isEmpty() && Backup.othersAreQuorum(given)) {
+      out.println(
+          "WARNING: the other replicas were a quorum. If they went on after these had stopped, they may have decided other requests there; then give that --until.");
     }
     if (!carried.unproven().isEmpty()) {
       out.println(

@@ -313,7 +313,7 @@ final class RestorePlan {
       unfinished.begin(target.cluster());
       record(target.cluster(), here);
     } else if (!resumes) {
-      Digest id = Generations.newId(target.cluster().domains().now());
+      Digest id = Generations.newId(target.cluster().domains().now(), carried.values().size());
       ClusterConfig next =
           group.makeSuccessors(target, unfinished.begin(target.cluster()), durability);
       // After a switch, only the restore's own view tells replicas under which rules it happened.

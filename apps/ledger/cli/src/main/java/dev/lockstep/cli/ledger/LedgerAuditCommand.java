@@ -9,9 +9,11 @@ import dev.lockstep.cli.ServiceObjects;
 import dev.lockstep.cli.options.ReportOption;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.Generations;
 import dev.lockstep.config.Trust;
 import dev.lockstep.crypto.NoteKey;
 import dev.lockstep.crypto.VerificationException;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ViewApprovals;
 import dev.lockstep.report.ProgressLines;
 import java.io.IOException;
@@ -93,7 +95,13 @@ final class LedgerAuditCommand implements Callable<Integer> {
               trust,
               fresh,
               cluster.view().serviceVersion(),
-              (view, instance) -> guard.enter(instance, view.withRulesVersion(founded)),
+              (view, instance) -> {
+                View before = trust.viewAt(view.firstInstance() - 1);
+                guard.enter(
+                    instance,
+                    Generations.viewOfRequests(cluster.domains(), instance, view, before)
+                        .withRulesVersion(founded));
+              },
               ProgressLines.counting(err, "entries"));
       report.say("All %d entries are reproduced.", head.size());
       return report.result("entries", head.size());

@@ -2,6 +2,7 @@ package dev.lockstep.sql.server;
 
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.Generations;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.crypto.ClusterVerifier;
@@ -85,7 +86,10 @@ public final class SqlReplica implements AutoCloseable {
         new Verification(
             id,
             cluster.view().faults(),
-            instance -> cluster.domains().at(instance).toString().getBytes(StandardCharsets.UTF_8),
+            instance ->
+                Generations.nameOfRequests(cluster.domains(), instance)
+                    .toString()
+                    .getBytes(StandardCharsets.UTF_8),
             statement -> signer.sign(statement).array(),
             new Verification.Checker() {
               @Override

@@ -33,6 +33,7 @@ import dev.lockstep.protocol.view.ViewHistory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -240,7 +241,9 @@ public final class RunAhead implements Execution {
         proposedIn,
         view().leader(proposedIn),
         commands,
-        view());
+        view(),
+        Set.of(),
+        views.byIdOrNull(view().id() - 1));
   }
 
   private void reply(Run run, View view) {

@@ -1,0 +1,78 @@
+package dev.lockstep.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.protocol.view.Domains;
+import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.View;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class GenerationsTest {
+  private static final ClusterConfig CLUSTER = TrustTest.CLUSTER;
+  private static final View FIRST = CLUSTER.view().withRulesVersion(RulesVersion.SECOND);
+  private static final Domains FOUNDED = CLUSTER.domains();
+
+  private static Domains restored(Domains before, long after, int carried) {
+    return before.restoredAfter(after, Generations.newId(before.now(), carried));
+  }
+
+  @Test
+  void carriedRequestsBelongToTheGenerationBefore() {
+    Domains now = restored(FOUNDED, 10, 3);
+    assertThat(Generations.restoresUnderSecondRules(now, FIRST)).containsExactly(13L);
+    assertThat(Generations.nameOfRequests(now, 13)).isEqualTo(FOUNDED.now());
+    assertThat(Generations.nameOfRequests(now, 14)).isEqualTo(now.now());
+    assertThat(Generations.lastEnded(now, FOUNDED.now())).isTrue();
+  }
+
+  @Test
+  void aRestoreThatCarriesNothingMeansWhatItDid() {
+    Domains now = restored(restored(FOUNDED, 10, 0), 20, 0);
+    assertThat(Generations.restoresUnderSecondRules(now, FIRST)).containsExactly(10L, 20L);
+    for (long instance = 1; instance < 30; instance++) {
+      assertThat(Generations.nameOfRequests(now, instance)).isEqualTo(now.at(instance));
+    }
+  }
+
+  @Test
+  void aLaterRestoreCutsThemShort() {
+    Domains now = restored(restored(FOUNDED, 10, 3), 11, 0);
+    assertThat(Generations.restoresUnderSecondRules(now, FIRST)).containsExactly(11L, 11L);
+    assertThat(Generations.nameOfRequests(now, 11)).isEqualTo(FOUNDED.now());
+    assertThat(Generations.nameOfRequests(now, 12)).isEqualTo(now.now());
+  }
+
+  @Test
+  void aGenerationThatOnlyVotedKeepsItsRequests() {
+    Domains second = restored(FOUNDED, 10, 0);
+    assertThat(Generations.nameOfRequests(restored(second, 10, 1), 11)).isEqualTo(second.now());
+  }
+
+  @Test
+  void theViewBeforeTheRestoreHasSignedForThem() {
+    View next =
+        new View(
+            1,
+            11,
+            FIRST.mode(),
+            FIRST.window(),
+            FIRST.members(),
+            FIRST.faults(),
+            FIRST.leaderOrder(),
+            0,
+            FIRST.limits(),
+            FIRST.learners(),
+            FIRST.managers(),
+            List.of());
+    Domains now =
+        new Domains(
+            FOUNDED.founding(),
+            List.of(new Domains.Restored(10, Generations.newId(FOUNDED.now(), 2), next)));
+    assertThat(Generations.viewOfRequests(now, 10, FIRST, null)).isSameAs(FIRST);
+    assertThat(Generations.viewOfRequests(now, 12, next, FIRST)).isSameAs(FIRST);
+    assertThat(Generations.viewOfRequests(now, 13, next, FIRST)).isSameAs(next);
+    assertThat(Generations.viewOfRequests(restored(FOUNDED, 20, 2), 21, next, FIRST))
+        .isSameAs(next);
+  }
+}
