@@ -17,17 +17,23 @@ import org.rocksdb.RocksDBException;
 @NullMarked
 final class CompactionRoom {
   /** What they leave free, so that the replica still takes deletions. */
-  private static final long RESERVE_BYTES = 192L << 20;
+  static final long RESERVE_BYTES = 192L << 20;
 
-  /** The most that RocksDB compacts at once, rounded up. */
+  /** What RocksDB aims to compact at once at most, rounded up. Level 0 comes on top of that. */
   private static final long COMPACTION_BYTES = 2L << 30;
 
+  private final long compactionBytes;
   private final LongSupplier freeBytes;
 
   /** The database that compacts, if any. Each one opens without. */
   private @Nullable RocksDB compacting;
 
   CompactionRoom(LongSupplier freeBytes) {
+    this(freeBytes, COMPACTION_BYTES);
+  }
+
+  CompactionRoom(LongSupplier freeBytes, long compactionBytes) {
+    this.compactionBytes = compactionBytes;
     this.freeBytes = freeBytes;
   }
 
@@ -35,7 +41,12 @@ final class CompactionRoom {
   synchronized boolean update(RocksDB database, List<ColumnFamilyHandle> families)
       throws RocksDBException {
     long tables = database.getAggregatedLongProperty("rocksdb.live-sst-files-size");
-    boolean fits = freeBytes.getAsLong() - RESERVE_BYTES > Math.min(COMPACTION_BYTES, tables);
+    long room = freeBytes.getAsLong() - RESERVE_BYTES;
+    boolean fits = room > Math.min(compactionBytes, tables);
+    if (fits && room <= tables && !database.equals(compacting)) {
+      // Without compactions level 0 has grown, and the first one may take all of it.
+      fits = room > compactionBytes + levelZeroBytes(database, families);
+    }
     if (fits != database.equals(compacting)) {
       for (ColumnFamilyHandle family : families) {
         allow(database, family, fits);
@@ -43,6 +54,12 @@ final class CompactionRoom {
       compacting = fits ? database : null;
     }
     return fits;
+  }
+
+  private static long levelZeroBytes(RocksDB database, List<ColumnFamilyHandle> families) {
+    return families.stream()
+        .mapToLong(family -> database.getColumnFamilyMetaData(family).levels().get(0).size())
+        .sum();
   }
 
   private static void allow(RocksDB database, ColumnFamilyHandle family, boolean compactions)
