@@ -11,6 +11,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -94,6 +95,15 @@ final class Dispatcher {
   private static Response unstarted(Throwable failure, boolean hasKey) {
     Problem problem = Problem.of(failure, true);
     return (hasKey ? problem.ofKeyedRequest() : problem).response();
+  }
+
+  /**
+   * A caller may have made the key from the body, so the group gets a confidential one as a hash.
+   */
+  private static String groupKey(Route route, String key) {
+    return route.spec.keyedHash == null
+        ? key
+        : HexFormat.of().formatHex(route.spec.keyedHash.apply(key.getBytes(UTF_8)));
   }
 
   private static byte[] meaning(Route route, String key, String head, Request call) {
@@ -276,7 +286,7 @@ final class Dispatcher {
                       key == null || chosen.spec.isReadOnly
                           ? start(chosen, call)
                           : caller.keys.once(
-                              IdempotencyKeys.keyOf(key),
+                              groupKey(chosen, IdempotencyKeys.keyOf(key)),
                               meaning(chosen, key, head, call),
                               keyed -> start(chosen, call.with(keyed))))
               .exceptionally(failure -> unstarted(failure, key != null));

@@ -208,7 +208,7 @@ public final class Route {
 
     /**
      * The request holds something that the replicas must not learn. With an {@code Idempotency-Key}
-     * they would get its plain hash, against which they could test guesses.
+     * they would get plain hashes of it and of that key, against which they could test guesses.
      *
      * @param keyedHash a hash under a key that the replicas lack and all gateways of one identity
      *     share, such as {@code ServiceProxy::keyedHash}

@@ -82,7 +82,10 @@ public final class SecretClient {
     this(proxy, proxy, patience);
   }
 
-  /** A client whose commands and reads go through another invoker of the same proxy. */
+  /**
+   * A client whose commands and reads go through another invoker of the same proxy. If that has an
+   * idempotency key, do not make the key from a value: the replicas get its hash.
+   */
   public SecretClient(ServiceProxy proxy, Invoker calls, Duration patience) {
     this.proxy = proxy;
     this.patience = patience;
