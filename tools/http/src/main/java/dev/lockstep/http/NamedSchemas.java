@@ -44,6 +44,10 @@ final class NamedSchemas {
     if (schema.get("oneOf") instanceof ArrayNode variants) {
       hoistVariants(variants, schema.path("discriminator"));
     }
+    // In OpenAPI 3.0.3, nullable does not override the other constraints.
+    if (schema.path("nullable").asBoolean() && schema.get("enum") instanceof ArrayNode values) {
+      values.addNull();
+    }
     if (!schema.has("title")) {
       return schema;
     }

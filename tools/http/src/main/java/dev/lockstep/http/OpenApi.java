@@ -111,6 +111,11 @@ public final class OpenApi {
                 .putObject(name)
                 .put("description", text)
                 .set("schema", schema(String.class)));
+    if (route.method.equals("GET")
+        && parameters.stream()
+            .anyMatch(each -> each.name().equalsIgnoreCase(EntityTags.IF_NONE_MATCH))) {
+      responses.putObject("304").put("description", "It still has one of the given ETags.");
+    }
     for (String range : List.of("4XX", "5XX")) {
       content(
           responses.putObject(range).put("description", "A failure, with its outcome."),

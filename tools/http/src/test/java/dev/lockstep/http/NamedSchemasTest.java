@@ -39,4 +39,11 @@ class NamedSchemasTest {
         .isEqualTo(
             "{'oneOf':[{'$ref':'A2'}],'discriminator':{'propertyName':'kind','mapping':{'a':'A2'}}}");
   }
+
+  @Test
+  void aNullableEnumListsNull() {
+    assertThat(hoist("{'items':{'type':'string','enum':['a'],'nullable':true}}"))
+        .contains("'enum':['a',null]");
+    assertThat(hoist("{'type':'string','enum':['a']}")).contains("'enum':['a']");
+  }
 }

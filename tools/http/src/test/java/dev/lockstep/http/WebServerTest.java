@@ -360,13 +360,21 @@ class WebServerTest {
 
   @Test
   void preconditionThatARouteDoesNotDescribeIsRefused() throws IOException {
-    for (String header :
-        List.of("If-Match", "if-none-match", "If-Unmodified-Since", "If-Modified-Since")) {
+    for (String header : List.of("If-Match", "if-none-match", "If")) {
       assertRefused(post("/hold", header + ": *\r\n", "a"), 400, "unsupported-precondition");
     }
     assertRefused(
         get("/read").replace("Host:", "If-Match: *\r\nHost:"), 400, "cannot check If-Match");
     assertThat(held).isEmpty();
+  }
+
+  @Test
+  void datesAreIgnoredBecauseNoResourceHasOne() throws IOException {
+    for (String header : List.of("If-Unmodified-Since", "If-Modified-Since", "If-Range")) {
+      String dated =
+          get("/echo/a").replace("Host:", header + ": Sat, 01 Jan 2000 00:00:00 GMT\r\nHost:");
+      assertThat(readUntil(send(dated), "\r\n\r\n")).startsWith("HTTP/1.1 200");
+    }
   }
 
   @Test

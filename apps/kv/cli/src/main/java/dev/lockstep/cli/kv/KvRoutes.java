@@ -1,9 +1,12 @@
 package dev.lockstep.cli.kv;
 
+import static dev.lockstep.http.EntityTags.IF_MATCH;
+import static dev.lockstep.http.EntityTags.IF_NONE_MATCH;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.lockstep.api.Invoker;
 import dev.lockstep.cli.web.ServiceProblems;
+import dev.lockstep.http.EntityTags;
 import dev.lockstep.http.Field;
 import dev.lockstep.http.Problem;
 import dev.lockstep.http.Request;
@@ -22,9 +25,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -33,11 +36,9 @@ import org.jspecify.annotations.Nullable;
 final class KvRoutes {
   private static final int DEFAULT_LIMIT = 100;
   private static final int MAX_LIMIT = 10_000;
-  private static final int MATCH_ANY_TRIES = 20;
+  private static final int MOST_TRIES = 20;
   private static final String ENCODING =
       "base64url if keys in the URL are written so. By default they are percent-encoded bytes.";
-  private static final String IF_MATCH = "If-Match";
-  private static final String IF_NONE_MATCH = "If-None-Match";
   private static final Pattern TAG = Pattern.compile("\"([0-9]{1,18})\"");
 
   record Written(@Field("The key's new version, which is also its ETag.") long version) {}
@@ -61,22 +62,18 @@ final class KvRoutes {
     KvRoutes kv = new KvRoutes(new KeyValueStore(invoker));
     String path = "/v1/kv/{key}";
     String tag = "The version of the key, in quotes.";
-    String ifMatch = "An ETag that the key must have, or * if it must have any value.";
     return List.of(
-        keyed(Route.get(path, "getValue", "Read the value of a key."))
-            .header(IF_NONE_MATCH, "An ETag; the status is 304 if the key still has it.")
+        EntityTags.checkedBy(keyed(Route.get(path, "getValue", "Read the value of a key.")))
             .returns(byte[].class)
             .returnsHeader("ETag", tag)
             .async(explained(kv::get)),
-        keyed(Route.put(path, "putValue", "Set the value of a key."))
-            .header(IF_MATCH, ifMatch)
-            .header(IF_NONE_MATCH, "* if the key must have no value.")
+        EntityTags.checkedBy(keyed(Route.put(path, "putValue", "Set the value of a key.")))
             .accepts(byte[].class)
             .returns(Written.class)
             .returnsHeader("ETag", tag)
             .async(explained(request -> writing(invoker, request).put(request))),
         keyed(Route.delete(path, "deleteValue", "Remove a key."))
-            .header(IF_MATCH, ifMatch)
+            .header(IF_MATCH, "ETags of which it must have one, or * if it must have any value.")
             .returns(Deleted.class)
             .async(explained(request -> writing(invoker, request).delete(request))),
         Route.get(
@@ -126,13 +123,7 @@ final class KvRoutes {
               KeyValueStore.Entry entry =
                   found.orElseThrow(
                       () -> Problem.notExecuted(404, "no-such-key", "The key has no value."));
-              String tag = tag(entry.version());
-              boolean isKnown =
-                  Stream.of(request.header(IF_NONE_MATCH).orElse("").split(","))
-                      .map(String::strip)
-                      .anyMatch(List.of("*", tag, "W/" + tag)::contains);
-              return (isKnown ? Response.empty().withStatus(304) : Response.bytes(entry.value()))
-                  .withHeader("ETag", tag);
+              return EntityTags.read(request, entry.version(), entry.value());
             });
   }
 
@@ -147,17 +138,12 @@ final class KvRoutes {
     }
     Function<Expectation, CompletableFuture<KeyValueStore.Outcome>> swap =
         expected -> store.compareAndSetAsync(key, expected, value);
-    String match = request.header(IF_MATCH).orElse(null);
-    String noneMatch = request.header(IF_NONE_MATCH).orElse(null);
-    if (noneMatch != null && (match != null || !noneMatch.equals("*"))) {
-      throw Problem.badRequest("A write takes either If-Match, or If-None-Match: *.");
-    }
     CompletableFuture<Long> written =
-        noneMatch != null
-            ? swap.apply(Expectation.absent()).thenApply(KvRoutes::version)
-            : match != null ? ifMatch(key, match, swap) : store.putAsync(key, value);
+        request.header(IF_MATCH).or(() -> request.header(IF_NONE_MATCH)).isPresent()
+            ? conditionally(request, key, swap)
+            : store.putAsync(key, value);
     return written.thenApply(
-        version -> Response.json(new Written(version)).withHeader("ETag", tag(version)));
+        version -> Response.json(new Written(version)).withHeader("ETag", EntityTags.of(version)));
   }
 
   private CompletableFuture<Response> delete(Request request) {
@@ -166,47 +152,52 @@ final class KvRoutes {
         .header(IF_MATCH)
         .map(
             match ->
-                ifMatch(key, match, expected -> store.compareAndDeleteAsync(key, expected))
+                conditionally(request, key, expected -> store.compareAndDeleteAsync(key, expected))
                     .thenApply(version -> true))
         .orElseGet(() -> store.deleteAsync(key))
         .thenApply(deleted -> Response.json(new Deleted(deleted)));
   }
 
-  private CompletableFuture<Long> ifMatch(
+  /** A condition that names one state needs no read. */
+  private CompletableFuture<Long> conditionally(
+      Request request,
       byte[] key,
-      String match,
       Function<Expectation, CompletableFuture<KeyValueStore.Outcome>> swap) {
-    Matcher tag = TAG.matcher(match);
-    if (tag.matches()) {
+    LongPredicate allowed = EntityTags.allowed(request);
+    Optional<String> match = request.header(IF_MATCH);
+    Optional<String> noneMatch = request.header(IF_NONE_MATCH);
+    Matcher tag = TAG.matcher(match.orElse(""));
+    if (tag.matches() && noneMatch.isEmpty()) {
       return swap.apply(Expectation.version(Long.parseLong(tag.group(1))))
           .thenApply(KvRoutes::version);
-    } else if (!match.equals("*")) {
-      throw Problem.badRequest("If-Match takes * or one ETag with its quotes, such as \"12\".");
+    } else if (match.isEmpty() && noneMatch.orElse("").equals("*")) {
+      return swap.apply(Expectation.absent()).thenApply(KvRoutes::version);
     }
     return store
         .getAsync(key)
         .thenCompose(
             found ->
-                ifPresent(
-                    found.map(KeyValueStore.Entry::version).orElse(0L), swap, MATCH_ANY_TRIES));
+                ifAllowed(
+                    allowed, found.map(KeyValueStore.Entry::version).orElse(0L), swap, MOST_TRIES));
   }
 
-  /** The service cannot expect "any value", so this expects the last version that it has seen. */
-  private static CompletableFuture<Long> ifPresent(
+  /** The service can expect only one state, so this expects the last version that it has seen. */
+  private static CompletableFuture<Long> ifAllowed(
+      LongPredicate allowed,
       long version,
       Function<Expectation, CompletableFuture<KeyValueStore.Outcome>> swap,
       int tries) {
-    if (version == 0) {
-      throw unmet(0);
+    if (!allowed.test(version)) {
+      throw unmet(version);
     } else if (tries == 0) {
       throw Problem.notExecuted(429, "busy", "Other calls keep changing the key.");
     }
-    return swap.apply(Expectation.version(version))
+    return swap.apply(version == 0 ? Expectation.absent() : Expectation.version(version))
         .thenCompose(
             outcome ->
                 outcome.done()
                     ? completedFuture(outcome.version())
-                    : ifPresent(outcome.version(), swap, tries - 1));
+                    : ifAllowed(allowed, outcome.version(), swap, tries - 1));
   }
 
   private static long version(KeyValueStore.Outcome outcome) {
@@ -294,9 +285,5 @@ final class KvRoutes {
     } catch (IllegalArgumentException e) {
       throw Problem.badRequest("A key or the cursor is not base64url.");
     }
-  }
-
-  private static String tag(long version) {
-    return "\"" + version + "\"";
   }
 }

@@ -7,6 +7,7 @@ import dev.lockstep.apps.secret.SecretInfo;
 import dev.lockstep.cli.options.ClientNames;
 import dev.lockstep.cli.web.ServiceProblems;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.http.EntityTags;
 import dev.lockstep.http.Field;
 import dev.lockstep.http.Problem;
 import dev.lockstep.http.Request;
@@ -18,8 +19,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Secrets over HTTP. The gateway encrypts and decrypts, so it sees their values. */
@@ -27,8 +26,6 @@ import org.jspecify.annotations.NullMarked;
 final class SecretRoutes {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final String ONE = "/v1/secrets/{name}";
-  private static final String IF_MATCH = "If-Match";
-  private static final String IF_NONE_MATCH = "If-None-Match";
   private static final String TAG = "The version of the secret, in quotes.";
 
   record Secrets(List<Shown.Secret> secrets) {}
@@ -57,31 +54,30 @@ final class SecretRoutes {
             .returns(Secrets.class)
             .blocking(
                 explained(request -> Response.json(new Secrets(Shown.secrets(secrets, proxy))))),
-        named(Route.get(ONE, "getSecret", "Read a value. The group records the read."))
+        EntityTags.checkedBy(
+                named(Route.get(ONE, "getSecret", "Read a value. The group records the read.")))
             .returns(byte[].class)
             .returnsHeader("ETag", TAG)
             .blocking(explained(this::get)),
-        named(
-                Route.put(
-                    ONE,
-                    "putSecret",
-                    "Create a secret that the gateway's client owns, or replace its value."))
+        EntityTags.checkedBy(
+                named(
+                    Route.put(
+                        ONE,
+                        "putSecret",
+                        "Create a secret that the gateway's client owns, or replace its value.")))
             .query(
                 "coOwner", boolean.class, "true to replace a secret that another client created.")
             .query(
                 "newValue",
                 boolean.class,
                 "true to state that the value was never sent to the group before.")
-            .header(
-                IF_MATCH,
-                "ETags of which the secret must have one, or * if it must have any value.")
-            .header(IF_NONE_MATCH, "ETags that it must not have, or * if it must have no value.")
             .accepts(byte[].class)
             .confidential(proxy::keyedHash)
             .returns(Shown.Secret.class)
             .returnsHeader("ETag", TAG)
             .blocking(explained(this::put)),
         named(Route.delete(ONE, "deleteSecret", "Delete the value and the readers of a secret."))
+            .confidential(proxy::keyedHash)
             .blocking(explained(this::delete)),
         named(
                 Route.post(
@@ -89,6 +85,7 @@ final class SecretRoutes {
                     "setSecretAccess",
                     "Grant or revoke a client's right."))
             .accepts(Access.class)
+            .confidential(proxy::keyedHash)
             .blocking(explained(this::access)),
         named(
                 Route.get(
@@ -112,21 +109,16 @@ final class SecretRoutes {
     }
     Set<SecretClient.PutOption> options =
         ValueCommands.options(flag(request, "coOwner"), flag(request, "newValue"));
-    LongPredicate expected =
-        request
-            .header(IF_MATCH)
-            .map(SecretRoutes::matching)
-            .orElse(version -> true)
-            .and(
-                request
-                    .header(IF_NONE_MATCH)
-                    .map(SecretRoutes::matching)
-                    .orElse(version -> false)
-                    .negate());
     SecretInfo written =
-        writing(request).putIf(expected, request.path("name"), request.body(), List.of(), options);
+        writing(request)
+            .putIf(
+                EntityTags.allowed(request),
+                request.path("name"),
+                request.body(),
+                List.of(),
+                options);
     return Response.json(Shown.secret(written, proxy.view()))
-        .withHeader("ETag", tag(written.version()));
+        .withHeader("ETag", EntityTags.of(written.version()));
   }
 
   private static boolean flag(Request request, String name) {
@@ -137,26 +129,13 @@ final class SecretRoutes {
     return text.equals("true");
   }
 
-  private static LongPredicate matching(String header) {
-    List<String> tags = Stream.of(header.split(",", -1)).map(String::strip).toList();
-    if (!tags.stream().allMatch(each -> each.matches("\\*|\"[0-9]+\""))) {
-      throw Problem.badRequest(
-          "A precondition takes * or ETags with their quotes, such as \"12\".");
-    }
-    return version -> version > 0 && (tags.contains("*") || tags.contains(tag(version)));
-  }
-
-  private static String tag(long version) {
-    return "\"" + version + "\"";
-  }
-
   private SecretClient writing(Request request) {
     return new SecretClient(proxy, request.calls(proxy), PATIENCE);
   }
 
   private Response get(Request request) {
     SecretClient.Opened opened = secrets.open(request.path("name"));
-    return Response.bytes(opened.value()).withHeader("ETag", tag(opened.info().version()));
+    return EntityTags.read(request, opened.info().version(), opened.value());
   }
 
   private Response delete(Request request) {

@@ -1,0 +1,55 @@
+package dev.lockstep.cli.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.cli.fixtures.GroupTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** All resources with an ETag treat preconditions alike, as RFC 9110 says. */
+@Tag("integration")
+class EntityTagsTest extends GroupTest {
+  private static final String MATCH = "If-Match";
+  private static final String NONE_MATCH = "If-None-Match";
+
+  @ParameterizedTest
+  @CsvSource({
+    "init --replicas 1, --service kv, /v1/kv/, {key}",
+    "secret init, '', /v1/secrets/, {name}"
+  })
+  void readsAndWritesTakeListsOfTags(String init, String options, String prefix, String variable)
+      throws Exception {
+    group.ok(init + " @g --base-port " + group.basePort());
+    group.ok("up @g " + options);
+    String path = prefix + "a";
+    try (RunningGateway gateway = RunningGateway.of(group, "@g")) {
+      assertThat(gateway.ask("PUT", path, "one", NONE_MATCH, "\"77\"")).startsWith("200");
+      String tag = gateway.call("GET", path, null).headers().firstValue("ETag").orElseThrow();
+      String list = "\"x,y\", \"77\", " + tag;
+      assertThat(gateway.ask("GET", path, null, NONE_MATCH, list)).isEqualTo("304 ");
+      assertThat(gateway.ask("GET", path, null, NONE_MATCH, "W/" + tag)).isEqualTo("304 ");
+      assertThat(gateway.ask("GET", path, null, NONE_MATCH, "junk")).isEqualTo("200 one");
+      assertThat(gateway.ask("GET", path, null, MATCH, list)).isEqualTo("200 one");
+      assertThat(gateway.ask("GET", path, null, MATCH, "\"77\"")).startsWith("412");
+
+      assertThat(gateway.ask("PUT", path, "no", MATCH, "W/" + tag)).startsWith("412");
+      assertThat(gateway.ask("PUT", path, "no", NONE_MATCH, "W/" + tag)).startsWith("412");
+      assertThat(gateway.ask("PUT", path, "no", MATCH, tag, NONE_MATCH, "*")).startsWith("412");
+      assertThat(gateway.ask("PUT", path, "no", NONE_MATCH, "junk")).startsWith("400");
+      assertThat(gateway.ask("PUT", path, "two", MATCH, list)).startsWith("200");
+      assertThat(gateway.ask("PUT", path, "no", MATCH, list)).startsWith("412");
+      assertThat(gateway.ask("GET", path, null, NONE_MATCH, tag)).isEqualTo("200 two");
+
+      assertThat(
+              gateway
+                  .json("/openapi.json")
+                  .path("paths")
+                  .path(prefix + variable)
+                  .at("/get/responses")
+                  .fieldNames())
+          .toIterable()
+          .contains("200", "304");
+    }
+  }
+}
