@@ -228,7 +228,11 @@ public record ReplicaSettings(
   public void checkAgainst(ClusterConfig cluster) {
     Rule.require(
         cluster.everybody().anyMatch(member -> member.id() == id),
-        "id is " + id + " but must be that of a replica of cluster " + cluster.name());
+        "id is "
+            + id
+            + " but must be that of a replica of cluster "
+            + cluster.name()
+            + "; if it has joined later, it needs a newer cluster.yaml, such as that of a backup");
     int rules = ReservedParameters.rulesVersion(cluster.parameters());
     Rule.require(
         rules <= RulesVersion.NEWEST,

@@ -55,7 +55,7 @@ final class NotaryResumeCommand implements Callable<Integer> {
   @Option(
       names = "--trust",
       paramLabel = "FILE",
-      description = "The trust file from before the restore.")
+      description = "A trust file from before the restore, of any age since the previous one.")
   private @Nullable Path trustFile;
 
   @Option(names = "--view", paramLabel = "N", description = TrustOptions.VIEW)
@@ -109,7 +109,7 @@ final class NotaryResumeCommand implements Callable<Integer> {
       NotaryClient notary = new NotaryClient(new LedgerClient(proxy));
       later.parts.subList(Math.max(0, next), hashes.size()).forEach(notary::importPart);
       out.printf(
-              "The notary commits again, with %s. Any other state that was consumed after the backup can be spent again.%n",
+              "The notary commits again, with %s. Any other state that was consumed after the backup can be spent again.%nThe next restore needs a new trust file and a new mirror: run 'lockstep trust' and 'lockstep ledger mirror --commands'.%n",
               later.description)
           .flush();
       return 0;
@@ -139,7 +139,7 @@ final class NotaryResumeCommand implements Callable<Integer> {
           from
               + " does not fit --trust: "
               + e.getMessage()
-              + ". Give a mirror from before the restore, with the trust file of that time");
+              + ". Give a mirror from before the restore, with a trust file of the same origin");
     } catch (UncheckedIOException e) {
       throw new IOException(
           Objects.requireNonNull(e.getCause()).getMessage()

@@ -2,6 +2,7 @@ package dev.lockstep.apps.ledger;
 
 import dev.lockstep.config.Trust;
 import dev.lockstep.crypto.SignedNote;
+import dev.lockstep.crypto.VerificationException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -20,9 +21,9 @@ public final class MirrorReader {
   /**
    * Passes on all entries in their order, each with its command.
    *
+   * @param trust may be of any age, because the mirror has the certified views that followed
    * @param progress is told how many entries are read
-   * @throws dev.lockstep.crypto.VerificationException if the trusted group has not signed the
-   *     checkpoint
+   * @throws VerificationException if the trusted group has not signed the checkpoint
    * @throws UncheckedIOException for a missing or damaged file
    */
   public static TreeHead read(
@@ -33,7 +34,7 @@ public final class MirrorReader {
       if (note == null) {
         throw new IOException(mirror + " is not a mirror: it has no checkpoint");
       }
-      TreeHead head = TreeHead.verify(note, trust);
+      TreeHead head = verify(note, trust, folder);
       Sources sources = new Sources(folder);
       sources
           .tree(head)
@@ -50,6 +51,24 @@ public final class MirrorReader {
                 }
               });
       return head;
+    }
+  }
+
+  /** Members that the trust does not know yet count if the mirror's views lead to them. */
+  private static TreeHead verify(SignedNote note, Trust trust, MirrorFolder folder)
+      throws IOException {
+    try {
+      return TreeHead.verify(note, trust);
+    } catch (VerificationException e) {
+      if (!note.text().startsWith(trust.prefix())) {
+        throw e;
+      }
+      Trust extended = folder.withViews(trust);
+      int signedIn = extended.signingView(note).orElse(0);
+      if (signedIn <= trust.viewAt(Long.MAX_VALUE).id()) {
+        throw e;
+      }
+      return TreeHead.verify(note, extended.atView(signedIn));
     }
   }
 
