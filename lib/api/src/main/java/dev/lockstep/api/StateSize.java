@@ -30,4 +30,9 @@ public interface StateSize {
   default boolean reclaimsSpace() {
     return false;
   }
+
+  /** What an operator should do when the quota is nearly used, in sentences with full stops. */
+  default String quotaRemedy() {
+    return "Delete data, or raise the quota with the service's 'quota' command.";
+  }
 }

@@ -8,9 +8,15 @@ import org.jspecify.annotations.NullMarked;
  * Something that is wrong with a replica or its group.
  *
  * @param message for people, as a sentence without a full stop; programs use the code
+ * @param remedy that of the code, unless the service has given its own
  */
 @NullMarked
-public record Condition(Code code, String message) {
+public record Condition(Code code, String message, String remedy) {
+  /** With the remedy of the code. */
+  public Condition(Code code, String message) {
+    this(code, message, code.remedy);
+  }
+
   /** What a condition costs. */
   public enum Severity {
     /** It deserves a look. */
@@ -52,7 +58,7 @@ public record Condition(Code code, String message) {
     TOO_FEW_VOTERS(
         Severity.DEGRADED,
         "Repair the members that are unavailable. The group then goes on by itself."),
-    DISK_FULL(Severity.DEGRADED, "Delete data, or add space."),
+    DISK_FULL(Severity.DEGRADED, "Add space, or delete data if the service can."),
     STORAGE_DAMAGED(Severity.DEGRADED, "Keep all replicas running, and check this disk."),
     QUOTA_FULL(
         Severity.DEGRADED, "Delete data, or raise the quota with the service's 'quota' command."),
@@ -79,7 +85,8 @@ public record Condition(Code code, String message) {
         "Stop the replicas of the generation that was given up, and keep them from starting. Both generations may take writes."),
     CLONED(
         Severity.DEGRADED,
-        "Stop the copy, and keep it from starting. Until then that member counts as faulty.");
+        "Stop the copy, and keep it from starting. Until then that member counts as faulty."),
+    SERVICE_DEGRADED(Severity.DEGRADED, "See that application's page of the manual.");
 
     private final Severity severity;
     private final String remedy;
@@ -117,6 +124,6 @@ public record Condition(Code code, String message) {
         .put("code", label(code))
         .put("severity", label(code.severity))
         .put("message", message)
-        .put("remedy", code.remedy);
+        .put("remedy", remedy);
   }
 }

@@ -22,7 +22,17 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 record GroupStanding(
-    int self, @Nullable String misplaced, View view, Voters voters, boolean needsRestore) {
+    int self,
+    @Nullable String misplaced,
+    View view,
+    Voters voters,
+    int spareForService,
+    boolean needsRestore) {
+  /** How many more members may stop before the quorum or the service fails; -1 without a quorum. */
+  int spare(boolean countsItself) {
+    return Math.min(voters.spare(countsItself), spareForService);
+  }
+
   /** Whether the other members that kept their votes are a quorum, which recovery needs. */
   static boolean canRecover(int self, View view, List<Integer> alsoLost) {
     VoteSet kept = new QuorumSystem(view, QuorumRule.STANDARD).none();
@@ -82,7 +92,7 @@ record GroupStanding(
     view.learners().forEach(learner -> learners.add(learner.replica()));
     voters.available().keySet().forEach(json.putArray("available")::add);
     voters.working().forEach(json.putArray("working")::add);
-    json.put("spare", voters.spare(countsItself));
+    json.put("spare", spare(countsItself));
   }
 
   /** A sentence if the replica listens at other ports than those at which the group looks. */

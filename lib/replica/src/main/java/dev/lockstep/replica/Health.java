@@ -173,7 +173,10 @@ final class Health {
     String used = "the state uses " + (long) (100.0 * size / quota) + "% of its quota";
     return Optional.of(
         quota - size < requestBytes && !state.reclaimsSpace()
-            ? Code.QUOTA_FULL.because(used + ", so writes that do not fit are refused")
-            : Code.QUOTA_NEAR.because(used));
+            ? new Condition(
+                Code.QUOTA_FULL,
+                used + ", so writes that do not fit are refused",
+                state.quotaRemedy())
+            : new Condition(Code.QUOTA_NEAR, used, state.quotaRemedy()));
   }
 }

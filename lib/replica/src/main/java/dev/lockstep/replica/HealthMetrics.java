@@ -47,8 +47,7 @@ final class HealthMetrics {
   private synchronized Look look() {
     if (last == null || clock.getAsLong() - last.endedAt > SHARED_NANOS) {
       ReplicaStatus status = report.ask();
-      int spare =
-          status.isLive() ? report.group().voters().spare(Health.counts(status.conditions())) : -1;
+      int spare = status.isLive() ? report.group().spare(Health.counts(status.conditions())) : -1;
       last = new Look(status, spare, clock.getAsLong());
     }
     return last;

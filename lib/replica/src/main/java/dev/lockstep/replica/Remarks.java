@@ -1,7 +1,5 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.api.ServiceWarnings;
-import dev.lockstep.api.StateSize;
 import dev.lockstep.replica.Condition.Code;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,15 +8,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The conditions that never make a replica unready: those of its space, its certificates and its
- * service. Any thread.
+ * The conditions that never make a replica unready: those of its space, its certificates and the
+ * checks on its service. Any thread.
  */
 @NullMarked
-record Remarks(
-    ReplicaSetup given,
-    Supplier<List<Condition>> ofTheMachine,
-    StorageCare care,
-    ServiceWatch service) {
+record Remarks(Supplier<List<Condition>> ofTheMachine, StorageCare care, ServiceWatch service) {
   /** Those that {@code /status} also lists as {@code warnings}. */
   static final Set<Code> WARNINGS =
       Set.of(
@@ -29,7 +23,8 @@ record Remarks(
           Code.RESULTS_VARY,
           Code.CODE_FINDING,
           Code.MIGRATION_FAILED,
-          Code.SERVICE_WARNING);
+          Code.SERVICE_WARNING,
+          Code.SERVICE_DEGRADED);
 
   List<Condition> all() {
     List<Condition> all = new ArrayList<>(care.conditions());
@@ -37,18 +32,6 @@ record Remarks(
     service.warnings().forEach(text -> all.add(Code.RESULTS_VARY.because(text)));
     service.findings().forEach(text -> all.add(Code.CODE_FINDING.because(text)));
     service.inForce().warning().ifPresent(text -> all.add(Code.MIGRATION_FAILED.because(text)));
-    try {
-      if (given.innermost() instanceof StateSize state) {
-        Health.ofQuota(state, given.firstView().limits().requestBytes()).ifPresent(all::add);
-      }
-      if (given.service() instanceof ServiceWarnings own) {
-        own.warnings().forEach(text -> all.add(Code.SERVICE_WARNING.because(text)));
-      }
-    } catch (RuntimeException ofTheService) {
-      all.add(
-          Code.SERVICE_WARNING.because(
-              "its service cannot report its size or its warnings: " + ofTheService));
-    }
     return all;
   }
 }

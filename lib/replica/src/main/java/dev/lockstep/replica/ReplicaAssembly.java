@@ -131,8 +131,7 @@ public final class ReplicaAssembly {
         Environment.FOREVER);
     executor.hand(List.of()); // a first state may have a deadline too
     tellDeadline();
-    status.begin(
-        new Remarks(given, ofTheMachine, care, serviceWatch), registry, environment::nanoTime);
+    status.begin(new Remarks(ofTheMachine, care, serviceWatch), registry, environment::nanoTime);
     care.begin(status);
     protocol.loop().repeat(this::followVersions, 1000);
   }

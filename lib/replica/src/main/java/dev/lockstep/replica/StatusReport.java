@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +32,7 @@ final class StatusReport {
   private final ServiceWatch watch;
   private final StopSwitch failStop;
   private final Health health;
+  private final ServiceReport ofService;
   private volatile Supplier<List<Condition>> remarks = List::of;
 
   StatusReport(
@@ -50,12 +52,18 @@ final class StatusReport {
     this.executor = executor;
     this.watch = watch;
     this.health = health;
+    ofService = new ServiceReport(given);
     this.failStop = failStop;
   }
 
   /** When the core runs. */
   void begin(Remarks more, MeterRegistry registry, LongSupplier clock) {
-    remarks = more::all;
+    remarks =
+        () ->
+            Stream.concat(
+                    more.all().stream(),
+                    ofService.conditions(view(), protocol.connected()).stream())
+                .toList();
     new HealthMetrics(this, clock).bindTo(registry, health);
     protocol
         .loop()
@@ -138,7 +146,7 @@ final class StatusReport {
 
   private GroupStanding alone() {
     return new GroupStanding(
-        self, given.misplaced(view()), view(), Voters.none(self, view()), false);
+        self, given.misplaced(view()), view(), Voters.none(self, view()), 0, false);
   }
 
   /** A quick service runs on the protocol loop. */
@@ -158,11 +166,13 @@ final class StatusReport {
       return alone();
     }
     View view = core.status().view();
+    Voters voters = health.members().voters(core);
     return new GroupStanding(
         self,
         given.misplaced(view),
         view,
-        health.members().voters(core),
+        voters,
+        ofService.spare(view, List.copyOf(voters.available().keySet())),
         view.contains(self)
             && core.inspect().isRecovering()
             && !GroupStanding.canRecover(self, view, alsoLost(core, view)));

@@ -147,8 +147,9 @@ public abstract class StoredQuotaService extends QuotaService {
     return out -> header.writeTo(out).flush();
   }
 
+  /** A subclass that derives something from the store calls this first. */
   @Override
-  public final void restore(InputStream in) throws IOException {
+  public void restore(InputStream in) throws IOException {
     beginRestore(in).end();
     restored(cost());
   }

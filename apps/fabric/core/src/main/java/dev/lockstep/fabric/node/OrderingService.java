@@ -8,7 +8,8 @@ import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.RequestVerifier;
 import dev.lockstep.api.Service;
-import dev.lockstep.api.ServiceWarnings;
+import dev.lockstep.api.ServiceCondition;
+import dev.lockstep.api.ServiceHealth;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.api.VersionedService;
 import dev.lockstep.fabric.RefusedException;
@@ -50,7 +51,7 @@ import org.hyperledger.fabric.protos.msp.SerializedIdentity;
  * request verifier keeps the last verified rules.
  */
 public final class OrderingService
-    implements Service, RequestVerifier, VersionedService, ServiceWarnings, DiskReserve {
+    implements Service, RequestVerifier, VersionedService, ServiceHealth, DiskReserve {
   /**
    * The service version from which a restore pauses the channels. Only a restore switches to it.
    */
@@ -151,15 +152,17 @@ public final class OrderingService
   }
 
   @Override
-  public List<String> warnings() {
+  public List<ServiceCondition> conditions(Group group) {
     List<String> paused = channels.verifiedPaused();
     return paused.isEmpty()
         ? List.of()
         : List.of(
-            (paused.size() == 1
-                    ? "channel " + paused.get(0)
-                    : "each of " + paused.size() + " channels")
-                + PAUSED);
+            ServiceCondition.degraded(
+                (paused.size() == 1
+                        ? "channel " + paused.get(0)
+                        : "each of " + paused.size() + " channels")
+                    + " is paused after a restore",
+                "Have its operators run 'lockstep fabric resume'."));
   }
 
   /** A channel's configuration in the last verified state. For any thread. */

@@ -3,6 +3,7 @@ package dev.lockstep.fabric.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.api.ServiceHealth;
 import dev.lockstep.fabric.Samples;
 import dev.lockstep.fabric.block.BlockHeaders;
 import dev.lockstep.fabric.block.Blocks;
@@ -47,9 +48,13 @@ class RestorePauseTest extends ProposingNodes {
     assertThat(propose(resumeAt(genesis), 3)).containsOnly(Kind.PENDING);
     assertThat(propose(resume, 0, 1)).containsOnly(Kind.PENDING);
     restart();
-    assertThat(service.warnings()).singleElement().asString().contains("fabric resume");
+    ServiceHealth.Group group = new ServiceHealth.Group(FOUNDERS, FOUNDERS, "");
+    assertThat(service.conditions(group))
+        .singleElement()
+        .asString()
+        .contains("DEGRADED", "fabric resume");
     assertThat(propose(resume, 2, 3)).containsOnly(Kind.DONE);
-    assertThat(service.warnings()).isEmpty();
+    assertThat(service.conditions(group)).isEmpty();
     restart();
     makeConsenters(FOUNDERS);
     assertThat(blocks).extracting(OrderedBlock::number).containsExactly(1L, 2L, 3L);

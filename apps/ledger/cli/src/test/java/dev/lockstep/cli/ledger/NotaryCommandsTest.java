@@ -67,7 +67,9 @@ class NotaryCommandsTest {
     assertThat(group.path("r3")).doesNotExist();
     assertThat(group.refused("notary commit @g" + spend(1, 2))).contains("other inputs");
     assertThat(group.refused("notary commit @g" + spend(2, 2))).contains("quota");
-    assertThat(group.run("status @g").out()).contains("DEGRADED", "1 of its 1 states");
+    assertThat(group.run("status @g").out())
+        .contains("DEGRADED", "1 of its 1 states")
+        .doesNotContain("Delete data");
 
     group.ok("notary verify --trust @trust @r1" + transaction);
     group.ok("notary verify --trust @trust @r2" + transaction);
@@ -147,5 +149,26 @@ class NotaryCommandsTest {
     assertThat(group.refused("ledger mirror @g @before")).contains("before a restore");
     group.ok("ledger mirror @g @after --commands");
     assertThat(group.ok("ledger audit @after --trust @restored")).contains("All 305 entries");
+  }
+
+  @Test
+  @Tag("integration")
+  void aMirrorIsReadWithTheTrustFileOfTheFirstDay() throws IOException {
+    group.ok("notary init @g --replicas 1 --base-port " + group.basePort());
+    group.ok("up @g");
+    group.ok("trust @g @trust");
+    group.ok("view replace @g 0");
+    group.ok("backup @g/replica-1 @backup");
+    group.ok("notary commit @g" + spend(1, 0));
+    group.ok("ledger mirror @g @mirror --commands");
+    group.ok("down @g");
+    assertThat(group.ok("ledger audit @mirror --trust @trust")).contains("All 1 entries");
+    group.ok("restore @backup @g --set-aside --forget-later-decisions");
+    group.ok("up @g");
+    group.copy("mirror", "unproven");
+    group.delete("unproven/proof");
+    group.refused("notary resume @g --mirror @unproven --trust @trust");
+    group.ok("notary resume @g --mirror @mirror --trust @trust");
+    assertThat(group.refused("notary commit @g" + spend(2, 0))).contains("is consumed");
   }
 }

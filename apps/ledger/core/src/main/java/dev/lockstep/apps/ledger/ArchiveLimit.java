@@ -24,12 +24,24 @@ final class ArchiveLimit {
   private long serial;
   private volatile long bytes;
 
+  /** The size that the last refused call needed. Not part of the state. */
+  private volatile long refusedAt;
+
   ArchiveLimit(long bytes) {
     this.bytes = bytes;
   }
 
+  /** Whether a call fits that would bring the archive to this size. */
   boolean allows(long usedBytes) {
+    if (usedBytes > bytes) {
+      refusedAt = usedBytes;
+    }
     return usedBytes <= bytes;
+  }
+
+  /** Whether the last refused call would still not fit, or none would. Any thread. */
+  boolean isFull(long usedBytes) {
+    return Math.max(refusedAt, usedBytes + Entry.BYTES) > bytes;
   }
 
   /** The reply to a call that does not fit. */

@@ -10,6 +10,8 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.RequestVerifier;
+import dev.lockstep.api.ServiceCondition;
+import dev.lockstep.api.ServiceHealth;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.ServiceWrapper;
@@ -51,6 +53,7 @@ public sealed class Ledger
         ManagedService,
         ServiceWrapper,
         ServiceWarnings,
+        ServiceHealth,
         DiskReserve,
         TimedService,
         AutoCloseable {
@@ -323,6 +326,16 @@ public sealed class Ledger
       all.addAll(own.warnings());
     }
     return all;
+  }
+
+  @Override
+  public List<ServiceCondition> conditions(Group group) {
+    return limit.isFull(journal.usedBytes())
+        ? List.of(
+            ServiceCondition.degraded(
+                "the ledger is full, and refuses the ordered calls that do not fit",
+                "Raise its quota with 'lockstep ledger quota'."))
+        : List.of();
   }
 
   /** Closes the archive of a ledger that a test calls directly. A replica does not need this. */

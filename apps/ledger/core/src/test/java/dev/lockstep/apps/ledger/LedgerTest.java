@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.RequestVerifier;
+import dev.lockstep.api.ServiceHealth;
 import dev.lockstep.api.ServiceWrapper;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.testkit.TestContexts;
@@ -125,6 +126,13 @@ class LedgerTest {
       ledger = Ledger.around(small, new DeclaredReads());
       fill(2);
       assertThat(ledger.warnings()).isEmpty();
+      ServiceHealth.Group group = new ServiceHealth.Group(List.of(0), List.of(0), "");
+      assertThat(ledger.conditions(group)).isEmpty();
+      batch(new byte[301]);
+      assertThat(ledger.conditions(group))
+          .singleElement()
+          .asString()
+          .contains("DEGRADED", "ledger quota");
       byte[] append = Operation.APPEND.with(new byte[32]);
       byte[][] replies =
           batch(new byte[301], append, new byte[0], bytes("x"), append, append, bytes("?"));

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -330,6 +331,25 @@ record Records(SortedStore store) {
 
   void setRules(CreationRules rules) {
     store.put(RULES, rules.writeTo(new ByteWriter()).toByteArray());
+  }
+
+  /** Leaves out the records of a forged backup that cannot be read. */
+  void forEachInfo(Consumer<SecretInfo> action) {
+    store.scan(
+        new byte[] {INFO},
+        new byte[] {INFO + 1},
+        (key, value) -> {
+          readable(value).ifPresent(action);
+          return true;
+        });
+  }
+
+  private static Optional<SecretInfo> readable(byte[] stored) {
+    try {
+      return Optional.of(SecretInfo.read(new ByteReader(stored)));
+    } catch (RefusedException forged) {
+      return Optional.empty();
+    }
   }
 
   List<String> names() {

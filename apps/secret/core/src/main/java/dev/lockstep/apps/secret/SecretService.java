@@ -2,15 +2,22 @@ package dev.lockstep.apps.secret;
 
 import dev.lockstep.api.DirectQueries;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.ServiceCondition;
+import dev.lockstep.api.ServiceHealth;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.VersionedService;
 import dev.lockstep.apps.secret.SecretException.Reason;
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.services.command.Status;
 import dev.lockstep.services.command.StoredQuotaService;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -24,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class SecretService extends StoredQuotaService
-    implements DirectQueries, VersionedService {
+    implements DirectQueries, VersionedService, ServiceHealth {
   /**
    * Version 2 adds the managers' decisions and more kinds of events, and guards thresholds and
    * deletions.
@@ -49,10 +56,16 @@ public final class SecretService extends StoredQuotaService
 
   private final Records records;
   private final ShareQueries shares;
+  private final ServiceHost host;
+
+  // What other threads may know of the store.
+  private volatile ShareCensus census = new ShareCensus();
+  private volatile Bytes resumed = Bytes.EMPTY;
 
   /** Called by the replica. */
   public SecretService(ServiceHost host) {
     super(host, Operation.FORMAT, "secret");
+    this.host = host;
     records = new Records(host.store());
     shares = new ShareQueries(host, records);
   }
@@ -60,6 +73,33 @@ public final class SecretService extends StoredQuotaService
   @Override
   public int version() {
     return VERSION;
+  }
+
+  @Override
+  public void restore(InputStream in) throws IOException {
+    super.restore(in);
+    ShareCensus counted = new ShareCensus();
+    records.forEachInfo(counted::add);
+    census = counted;
+    resumed = new Bytes(records.resumed());
+  }
+
+  @Override
+  public List<ServiceCondition> conditions(Group group) {
+    List<ServiceCondition> all = new ArrayList<>();
+    if (!resumed.equals(new Bytes(host.generation()))) {
+      all.add(
+          ServiceCondition.degraded(
+              "the store was restored from a backup, and gives no value",
+              "Have its managers check 'lockstep secret list', and run 'lockstep secret resume'."));
+    }
+    all.addAll(census.conditions(group));
+    return all;
+  }
+
+  @Override
+  public OptionalInt spareMembers(Group group) {
+    return census.spare(group);
   }
 
   @Override
@@ -232,6 +272,7 @@ public final class SecretService extends StoredQuotaService
           records.replace(name, content);
           logPut(before, after, kind, isFree, context);
         });
+    census.replace(before, after);
   }
 
   private void putInfo(Protection protection, MessageContext context) {
@@ -297,6 +338,7 @@ public final class SecretService extends StoredQuotaService
           records.replace(name, null);
           records.log(info, kind, context, context.client());
         });
+    census.remove(info);
   }
 
   private void changeAccess(
@@ -415,6 +457,7 @@ public final class SecretService extends StoredQuotaService
     boolean isValid = isApproved(resumption.statement(), approval);
     if (isValid) {
       changeBeyondQuota(() -> records.resume(resumption));
+      resumed = new Bytes(records.resumed());
     }
     reply.flag(true).flag(isValid);
   }

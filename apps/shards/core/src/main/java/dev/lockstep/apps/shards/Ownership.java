@@ -76,6 +76,10 @@ final class Ownership {
     return Math.max(lastPlanEpoch, map.epochs(KeyRange.ALL).getMax());
   }
 
+  RangeMap map() {
+    return map;
+  }
+
   GroupStatus status() {
     return new GroupStatus(
         membership.identity(),

@@ -11,6 +11,8 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.RequestVerifier;
 import dev.lockstep.api.Service;
+import dev.lockstep.api.ServiceCondition;
+import dev.lockstep.api.ServiceHealth;
 import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.ServiceWrapper;
 import dev.lockstep.api.Snapshot;
@@ -48,6 +50,7 @@ public sealed class Shard
         ManagedService,
         ServiceWrapper,
         ServiceWarnings,
+        ServiceHealth,
         DiskReserve {
   /** The most data that one slice may have, so that it fits a request of 1 MiB with its proof. */
   public static final int MAX_SLICE_BYTES = 768 << 10;
@@ -66,6 +69,10 @@ public sealed class Shard
   private record Progress(Move plan, int sealed, long nanos) {}
 
   private volatile @Nullable Progress progress;
+
+  // Copies of the state for other threads.
+  private volatile Identity identity = Identity.NONE;
+  private volatile RangeMap map = RangeMap.UNKNOWN;
 
   Shard(Partitionable service, LongSupplier nanos) {
     this.service = service;
@@ -137,7 +144,7 @@ public sealed class Shard
             "this client may not move ranges; 'lockstep shards init' appoints the one that may");
         step(operation, in, reply, context.timestampMicros());
       }
-      noteProgress();
+      publish();
       return reply.toByteArray();
     } catch (RefusedException e) {
       return Wire.reply(Wire.REFUSED, String.valueOf(e.getMessage()).getBytes(UTF_8));
@@ -307,7 +314,7 @@ public sealed class Shard
     } catch (RefusedException e) {
       throw new IOException("This is not a snapshot of a shard: " + e.getMessage(), e);
     }
-    noteProgress();
+    publish();
   }
 
   @Override
@@ -352,7 +359,9 @@ public sealed class Shard
     return service;
   }
 
-  private void noteProgress() {
+  private void publish() {
+    identity = membership.identity();
+    map = ownership.map();
     Move plan = ownership.outgoing();
     Progress last = progress;
     if (plan == null) {
@@ -366,15 +375,39 @@ public sealed class Shard
 
   @Override
   public List<String> warnings() {
-    List<String> all = new ArrayList<>();
+    return service instanceof ServiceWarnings own ? own.warnings() : List.of();
+  }
+
+  @Override
+  public List<ServiceCondition> conditions(ServiceHealth.Group group) {
+    Identity self = identity;
+    List<ServiceCondition> all = new ArrayList<>();
+    if (!self.hasJoined()) {
+      all.add(
+          ServiceCondition.warning(
+              "the group belongs to no store yet", "Add it with 'lockstep shards init'."));
+    } else if (!self.generation().equals(group.notePrefix())) {
+      all.add(
+          ServiceCondition.degraded(
+              "the shard was restored from a backup, and clients refuse it",
+              "Run 'lockstep shards reconcile'."));
+    } else if (map.claims().stream().anyMatch(Claim::isLost)) {
+      all.add(
+          ServiceCondition.degraded(
+              "a range is lost, and its keys are not served",
+              "'lockstep shards reconcile' names it and the choices."));
+    }
     Progress last = progress;
     if (last != null && nanos.getAsLong() - last.nanos() > STALL_NANOS) {
+      // No group serves the keys of a sealed slice before its target adopts it.
       all.add(
-          "the move to group %s has stalled with %d sealed slices; run 'lockstep shards resume'"
-              .formatted(last.plan().target(), last.sealed()));
-    }
-    if (service instanceof ServiceWarnings own) {
-      all.addAll(own.warnings());
+          new ServiceCondition(
+              last.sealed() > 0
+                  ? ServiceCondition.Severity.DEGRADED
+                  : ServiceCondition.Severity.WARNING,
+              "the move to group %s has stalled with %d sealed slices"
+                  .formatted(last.plan().target(), last.sealed()),
+              "Run 'lockstep shards resume'."));
     }
     return all;
   }

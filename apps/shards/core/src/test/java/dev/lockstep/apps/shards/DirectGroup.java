@@ -6,6 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.api.Attesting;
+import dev.lockstep.api.ServiceCondition;
+import dev.lockstep.api.ServiceHealth;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
@@ -334,5 +336,9 @@ final class DirectGroup {
     CLOCK.advance(Duration.ofSeconds(1));
     cluster = cluster.restoredAfter(1);
     install(backup);
+  }
+
+  List<ServiceCondition> conditions() {
+    return shard.conditions(new ServiceHealth.Group(List.of(0), List.of(0), generation()));
   }
 }

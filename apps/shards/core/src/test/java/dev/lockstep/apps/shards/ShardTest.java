@@ -215,15 +215,15 @@ class ShardTest {
       a.seal(plan);
     }
     assertRefused(a, () -> a.seal(plan), "too many slices");
-    assertThat(a.shard.warnings()).isEmpty();
+    assertThat(a.conditions()).isEmpty();
     a.nanos += TimeUnit.SECONDS.toNanos(11);
-    assertThat(a.shard.warnings()).singleElement().asString().contains("8 sealed slices");
+    assertThat(a.conditions()).singleElement().asString().contains("DEGRADED", "8 sealed slices");
     assertThat(a.call(Operation.CANCEL, plan::writeTo, ByteReader::flag)).isTrue();
     assertThat(a.serves("a")).isFalse();
     a.finish(plan, b);
     assertThat(b.status().owned(KeyRange.ALL)).containsExactly(range("", "q"));
     assertThat(a.status().owned(KeyRange.ALL)).containsExactly(range("q", null));
-    assertThat(a.shard.warnings()).isEmpty();
+    assertThat(a.conditions()).isEmpty();
   }
 
   @Test

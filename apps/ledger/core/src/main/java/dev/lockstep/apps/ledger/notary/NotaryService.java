@@ -5,6 +5,8 @@ import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.RequestVerifier;
 import dev.lockstep.api.Service;
+import dev.lockstep.api.ServiceCondition;
+import dev.lockstep.api.ServiceHealth;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.Snapshot;
@@ -42,6 +44,7 @@ public final class NotaryService
         ManagedService,
         StateSize,
         ServiceWarnings,
+        ServiceHealth,
         DiskReserve {
   /** The heap that a notary needs for each state of its quota, at most. */
   public static final int BYTES_PER_STATE =
@@ -72,6 +75,11 @@ public final class NotaryService
   private volatile Approvals approvals = (statement, approval) -> false;
   private volatile long used;
   private volatile long bytes;
+
+  /**
+   * The states that the last commit needed which the notary's quota refused. Not part of the state.
+   */
+  private volatile long refusedAt;
 
   /** Throws {@link IllegalArgumentException} if the host's {@link NotaryParameters} are wrong. */
   public NotaryService(ServiceHost host) {
@@ -296,6 +304,9 @@ public final class NotaryService
 
   private boolean charge(UUID client, long cost) {
     long total = used + cost;
+    if (total > quotas.states()) {
+      refusedAt = total;
+    }
     if (total > quotas.states()
         || usedBy.getOrDefault(client, 0L) + cost
             > quotas.clients().getOrDefault(client, Long.MAX_VALUE)) {
@@ -406,9 +417,7 @@ public final class NotaryService
 
   @Override
   public List<String> warnings() {
-    if (hold.holdsNow()) {
-      return List.of(HELD);
-    }
+
     long now = used;
     return now * 100 < quotas.states() * WARN_PERCENT
         ? List.of()
@@ -418,5 +427,24 @@ public final class NotaryService
                 + " of its "
                 + quotas.states()
                 + " states; 'lockstep notary limits' raises that");
+  }
+
+  @Override
+  public List<ServiceCondition> conditions(Group group) {
+    if (hold.holdsNow()) {
+      return List.of(
+          ServiceCondition.degraded(
+              "the notary was restored from a backup, and commits nothing",
+              "Have its managers run 'lockstep notary resume'."));
+    }
+    return Math.max(used + 1, refusedAt) > quotas.states()
+        ? List.of(
+            ServiceCondition.degraded("the notary is full, and refuses commits", quotaRemedy()))
+        : List.of();
+  }
+
+  @Override
+  public String quotaRemedy() {
+    return "Raise the quota with 'lockstep notary limits DIR --states N'.";
   }
 }

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.ServiceHealth;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
@@ -191,7 +192,13 @@ class NotaryRulesTest {
     assertThat(notary.warnings()).isEmpty();
     assertThat(commit(spending(2, state(3), state(4)), 1, BOB)).isEqualTo(COMMITTED);
     assertThat(notary.warnings()).singleElement().asString().contains("4 of its 5");
+    ServiceHealth.Group group = new ServiceHealth.Group(List.of(0), List.of(0), "");
+    assertThat(notary.conditions(group)).as("one client's quota").isEmpty();
     assertThat(commit(spending(3, state(5), state(6)), 1, BOB)).isEqualTo(FULL);
+    assertThat(notary.conditions(group))
+        .singleElement()
+        .asString()
+        .contains("DEGRADED", "notary limits");
     assertThat(commit(spending(3, state(5)), 1, BOB)).isEqualTo(COMMITTED);
     assertThat(commit(spending(3, state(5)), 1, BOB)).isEqualTo(REPEATED);
   }
