@@ -7,6 +7,7 @@ import dev.lockstep.cli.cluster.Loss;
 import dev.lockstep.cli.cluster.NodeProcesses;
 import dev.lockstep.cli.cluster.Receipts;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.ViewChange;
@@ -25,6 +26,11 @@ public interface GroupExtension {
 
   /** Adds nothing. */
   GroupExtension NONE = new GroupExtension() {};
+
+  /** The same for a group with this configuration, where more than its parameters matters. */
+  default GroupExtension of(ClusterDirectory directory) {
+    return this;
+  }
 
   /** The class of the one service that the group may run, if there is no choice. */
   default Optional<String> service() {
@@ -105,6 +111,11 @@ public interface GroupExtension {
   /** The same for a restore into this group, which lacks the successors of lost members. */
   default List<Loss> losses(BackupState backup, ViewChange group) throws IOException {
     return List.of();
+  }
+
+  /** What an operator must do once the group has a new member, as a sentence. */
+  default Optional<String> adviceForNewMembers() {
+    return Optional.empty();
   }
 
   /** The application's command with this statement, if it has one. */

@@ -10,6 +10,7 @@ import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.Writer;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -59,6 +60,19 @@ public final class GroupSessions {
         }
       }
 
+      @Override
+      public void foresee(GroupSession group, ViewChange remaining) {
+        if (!isForced) {
+          // The step itself lists what is given up.
+          Loss.refusal(
+                  losses(group, remaining), givenUp::contains, new PrintWriter(Writer.nullWriter()))
+              .ifPresent(
+                  refusal -> {
+                    throw new GroupException(refusal);
+                  });
+        }
+      }
+
       private List<Loss> losses(GroupSession group, ViewChange change) {
         try {
           return extension.losses(group, ViewChange.of(group.manager().view()), change);
@@ -74,6 +88,9 @@ public final class GroupSessions {
       @Override
       public void changed(GroupSession group, View before) {
         View now = group.manager().view();
+        if (!now.members().stream().allMatch(each -> before.contains(each.replica()))) {
+          extension.adviceForNewMembers().ifPresent(this::progress);
+        }
         if (now.faults() <= before.faults()) {
           return;
         }

@@ -10,4 +10,12 @@ public final class GroupException extends RuntimeException {
   public GroupException(String message) {
     super(message);
   }
+
+  /** The same refusal for a command that has already changed the group. */
+  GroupException afterEarlierSteps() {
+    return new GroupException(
+        String.valueOf(getMessage())
+            .replaceFirst(
+                "^nothing was changed", "the steps so far stay, but the next one is refused"));
+  }
 }

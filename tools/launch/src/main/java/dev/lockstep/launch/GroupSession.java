@@ -61,6 +61,9 @@ public final class GroupSession implements AutoCloseable {
     /** Called before a change is submitted; throws {@link GroupException} to refuse it. */
     default void check(GroupSession group, ViewChange change) throws InterruptedException {}
 
+    /** Called before the first of several steps that remove members; throws to refuse them all. */
+    default void foresee(GroupSession group, ViewChange remaining) {}
+
     /** Called once the group has made a change. */
     default void changed(GroupSession group, View before) {}
 
@@ -80,6 +83,7 @@ public final class GroupSession implements AutoCloseable {
   private @Nullable Path proposalFile;
   private @Nullable List<ManagerKey> keys;
   private boolean assumesUpgraded;
+  private boolean hasChanged;
 
   /**
    * Finds out who the group is now.
@@ -200,6 +204,19 @@ public final class GroupSession implements AutoCloseable {
     }
   }
 
+  /**
+   * Refuses to replace these replicas, before their successors are made, if that loses something.
+   */
+  public void requireReplaceable(List<Integer> leaving) {
+    ViewChange remaining = ViewChange.of(manager.view());
+    for (int id : leaving) {
+      remaining = remaining.without(id);
+    }
+    if (!isProposing()) {
+      listener.foresee(this, remaining);
+    }
+  }
+
   /** Read when they are first needed, because they may have a passphrase. */
   private List<ManagerKey> keys() {
     if (keys == null) {
@@ -316,7 +333,11 @@ public final class GroupSession implements AutoCloseable {
       return;
     }
     requireManagerKey();
-    carryOut(change, this::approve);
+    try {
+      carryOut(change, this::approve);
+    } catch (GroupException e) {
+      throw hasChanged ? e.afterEarlierSteps() : e;
+    }
   }
 
   private void carryOut(
@@ -329,6 +350,7 @@ public final class GroupSession implements AutoCloseable {
     } catch (IllegalStateException e) {
       throw refusal(e);
     }
+    hasChanged = true;
     listener.changed(this, before);
   }
 

@@ -99,4 +99,9 @@ public record LedgeredExtension(GroupExtension ledger, GroupExtension inner)
   public List<Loss> losses(BackupState backup, ViewChange group) throws IOException {
     return inner.losses(backup, group);
   }
+
+  @Override
+  public Optional<String> adviceForNewMembers() {
+    return inner.adviceForNewMembers();
+  }
 }

@@ -354,6 +354,7 @@ public final class ViewCommand implements Runnable {
       throws IOException, InterruptedException {
     try (GroupSession group = open()) {
       List<Integer> leaving = notRemovedYet(group, ids);
+      group.requireReplaceable(leaving);
       if (owner.isGiven()) {
         owner.replace(group, leaving);
         return 0;

@@ -88,6 +88,12 @@ public final class SecretApplication implements Application, GroupExtension {
   }
 
   @Override
+  public Optional<String> adviceForNewMembers() {
+    return Optional.of(
+        "A new member has no shares. Have the owners of secrets run 'lockstep secret reshare'.");
+  }
+
+  @Override
   public Optional<ManagerCommand> managerCommand(byte[] statement) {
     return Resumption.proposedBy(statement)
         .<ManagerCommand>map(ResumeCommand.Resume::new)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.GroupTest;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -58,6 +59,23 @@ class SecretCommandsTest extends GroupTest {
     assertThat(group.refused("secret put @g/client-bob db/root @value")).contains("co-owner");
     group.ok("secret put @g/client-bob db/root @value --co-owner");
     assertThat(group.log()).content().doesNotContain("hunter2");
+  }
+
+  @Test
+  @Tag("integration")
+  void statusAndReplaceKnowOfMissingShares() throws Exception {
+    start("");
+    group.ok("secret put @g db/root @value");
+    String before = Files.readString(group.path("g/cluster.yaml"));
+    assertThat(group.refused("view @g replace 0 1")).contains("nothing was changed", "db/root");
+    assertThat(group.path("g/cluster.yaml")).hasContent(before);
+    assertThat(group.path("g/replica-4")).doesNotExist();
+
+    assertThat(group.ok("view @g replace 0 1 --give-up db/root")).contains("secret reshare");
+    Await.until("the warning", () -> group.run("status @g").out().contains("no share of 1 secret"));
+    assertThat(group.ok("status @g")).contains("Members to spare: 0.");
+    group.ok("down @g --replica 2");
+    Await.until("the condition", () -> group.run("status @g").out().contains("[service_degraded]"));
   }
 
   @Tag("slow")
