@@ -223,6 +223,14 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
     return 1;
   }
 
+  /**
+   * The same for a group under this version of the rules, in which an earlier release may take
+   * part.
+   */
+  protected int firstServiceVersion(int rules) {
+    return firstServiceVersion();
+  }
+
   /** Lets an application add its own files. */
   protected void afterCreate(ClusterDirectory made) throws IOException {}
 
@@ -352,8 +360,8 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
     if (named.containsKey(ReservedParameters.STORE)) {
       throw bad("--parameter cannot name " + ReservedParameters.STORE + "; use --store");
     }
-    if (rules >= RulesVersion.THIRD && firstServiceVersion() > 1) {
-      named.putIfAbsent(ReservedParameters.SERVICE_VERSION, "" + firstServiceVersion());
+    if (rules >= RulesVersion.THIRD && firstServiceVersion(rules) > 1) {
+      named.putIfAbsent(ReservedParameters.SERVICE_VERSION, "" + firstServiceVersion(rules));
     }
     quota.forEach(
         (key, value) -> {

@@ -5,7 +5,6 @@ import dev.lockstep.apps.etcd.gateway.StoreClient;
 import dev.lockstep.cli.Main;
 import dev.lockstep.client.ServiceProxy;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -51,10 +50,6 @@ final class EtcdGatewayCommand implements Callable<Integer> {
     long clusterId = store.open().cluster().clusterDigest().a();
     boolean isRestored = !store.open().cluster().restored().isEmpty();
     Gateway.Options resolved = options.resolve();
-    if (!options.ignoresPasswords
-        && Files.exists(store.open().clusterFile().resolveSibling(EtcdInitCommand.REFUSE_LOGINS))) {
-      resolved = resolved.refusingPasswords();
-    }
     try (ServiceProxy proxy = store.connect();
         Gateway gateway = Gateway.start(proxy, clusterId, resolved)) {
       EtcdCommand.say(spec, "waiting for the replicas");

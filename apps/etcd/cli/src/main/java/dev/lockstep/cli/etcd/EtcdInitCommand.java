@@ -3,10 +3,8 @@ package dev.lockstep.cli.etcd;
 import dev.lockstep.apps.etcd.store.EtcdService;
 import dev.lockstep.apps.etcd.store.StoreParameters;
 import dev.lockstep.cli.InitCommand;
-import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Units;
-import java.io.IOException;
-import java.nio.file.Files;
+import dev.lockstep.protocol.view.RulesVersion;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
@@ -23,20 +21,16 @@ import picocli.CommandLine.Command;
     })
 @NullMarked
 final class EtcdInitCommand extends InitCommand {
-  /**
-   * This file marks a store on which no program relies on ignored passwords. Release 0.4 would
-   * refuse a parameter.
-   */
-  static final String REFUSE_LOGINS = "etcd-refuse-logins";
-
   /** Made by picocli. */
   EtcdInitCommand() {
     super(Map.of(StoreParameters.MARK, "1"), "2MiB");
   }
 
   @Override
-  protected int firstServiceVersion() {
-    return EtcdService.JUMPING_VERSION;
+  protected int firstServiceVersion(int rules) {
+    return rules > RulesVersion.THIRD
+        ? EtcdService.SHORT_JUMP_VERSION
+        : EtcdService.JUMPING_VERSION;
   }
 
   @Override
@@ -54,12 +48,5 @@ final class EtcdInitCommand extends InitCommand {
     long fitting = heapBytes.orElse(Runtime.getRuntime().maxMemory()) / HEAP_PER_QUOTA >> 20 << 20;
     long most = heapBytes.isPresent() ? fitting : StoreParameters.check(Map.of());
     return Map.of(StoreParameters.QUOTA, Units.SIZE.format(Math.min(fitting, most)));
-  }
-
-  @Override
-  protected void afterCreate(ClusterDirectory made) throws IOException {
-    Files.writeString(
-        made.path().resolve(REFUSE_LOGINS),
-        "While this file is beside cluster.yaml, gateways refuse clients that send a password.\n");
   }
 }

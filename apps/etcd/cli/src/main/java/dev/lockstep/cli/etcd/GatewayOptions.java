@@ -46,16 +46,16 @@ final class GatewayOptions {
   @Option(
       names = "--advertise",
       paramLabel = "URL",
+      split = ",",
       description =
-          "The URL that the member list names (default: that of --listen). Required with a"
-              + " wildcard address.")
-  private @Nullable String advertised;
+          "The URLs that the member list names (default: that of --listen). Give those of all"
+              + " gateways between which clients fail over. Required with a wildcard address.")
+  private List<String> advertised = new ArrayList<>();
 
   @Option(
       names = "--ignore-passwords",
-      description =
-          "Serve clients that send a user and a password, although neither is checked. That is also done unless the file etcd-refuse-logins of 'etcd init' is beside cluster.yaml.")
-  boolean ignoresPasswords;
+      description = "Log no warning when a client sends a password. None is ever checked.")
+  private boolean ignoresPasswords;
 
   /** Made by picocli. */
   GatewayOptions() {}
@@ -69,14 +69,16 @@ final class GatewayOptions {
       throw new IOException("--tls-cert, --tls-key and --client-ca must be given together");
     }
     TlsFiles tls = isPlain ? null : new TlsFiles(certificate, key, authorities);
-    Gateway.Options options = new Gateway.Options(address, tls, advertised);
+    Gateway.Options options =
+        new Gateway.Options(
+            address, tls, advertised.isEmpty() ? null : String.join(",", advertised));
     options.check();
-    if (advertised == null && address.getAddress().isAnyLocalAddress()) {
+    if (advertised.isEmpty() && address.getAddress().isAnyLocalAddress()) {
       throw new IOException("--listen is a wildcard address; name the gateway with --advertise");
-    } else if (advertised != null && !advertised.matches("https?://[^/\\s]+:[0-9]{1,5}")) {
+    } else if (!advertised.stream().allMatch(url -> url.matches("https?://[^/\\s]+:[0-9]{1,5}"))) {
       throw new IOException("--advertise must be a URL like https://gateway.example:2379");
     }
-    return options;
+    return ignoresPasswords ? options.ignoringPasswords() : options;
   }
 
   static InetSocketAddress address(String name, String text) throws IOException {
@@ -100,9 +102,7 @@ final class GatewayOptions {
       arguments.add("--tls-key=" + key.toAbsolutePath());
       arguments.add("--client-ca=" + authorities.toAbsolutePath());
     }
-    if (advertised != null) {
-      arguments.add("--advertise=" + advertised);
-    }
+    advertised.forEach(url -> arguments.add("--advertise=" + url));
     if (ignoresPasswords) {
       arguments.add("--ignore-passwords");
     }

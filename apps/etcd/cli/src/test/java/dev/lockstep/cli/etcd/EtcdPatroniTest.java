@@ -103,13 +103,7 @@ class EtcdPatroniTest {
   void patroniElectsAndFailsOverWhileTheLeaderIsKilledAndAReplicaLies() throws Exception {
     assertThat(Commands.run("etcd", "init", store, "--base-port", "" + base).code()).isZero();
     assertThat(
-            Commands.run(
-                    "etcd",
-                    "up",
-                    store,
-                    "--listen=127.0.0.1:" + (base + 55),
-                    "--timeout=300",
-                    "--ignore-passwords")
+            Commands.run("etcd", "up", store, "--listen=127.0.0.1:" + (base + 55), "--timeout=300")
                 .code())
         .isZero();
     shell.run("mkdir -m 777 nodes");

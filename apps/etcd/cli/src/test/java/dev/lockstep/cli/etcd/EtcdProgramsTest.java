@@ -88,7 +88,7 @@ class EtcdProgramsTest {
             etcdctl watch ctl/a --rev 2 || true
             etcdctl endpoint status --cluster; etcdctl endpoint health; etcdctl endpoint hashkv
             etcdctl member list; etcdctl alarm list; etcdctl defrag
-            etcdctl --user root:secret put ctl/password 1 || true
+            etcdctl --user root:secret put ctl/password 1
             etcdctl snapshot save s.db || true
             etcdctl user list || true
             """);
@@ -104,7 +104,6 @@ class EtcdProgramsTest {
             "is healthy",
             "lockstep-gateway",
             "Finished defragmenting",
-            "checks no password",
             "lockstep backup",
             "Unimplemented");
   }

@@ -7,8 +7,11 @@ import dev.lockstep.apps.etcd.store.EtcdService;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.testkit.TestHost;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,6 +44,36 @@ class RestoredStoreTest {
       store.reload();
       store.pass(1);
       assertThat(put(store, "c")).isEqualTo(compacted + 1);
+    }
+  }
+
+  private static DirectStore restoredAt(long... instances) {
+    return new DirectStore(
+        new TestHost(Map.of()).restoredAfter(LongStream.of(instances).boxed().toList()));
+  }
+
+  @Test
+  void aShortRevisionOutrunsAStoreAtFullSpeed() {
+    try (DirectStore store = restoredAt(1, 2)) {
+      store.contexts.upgrade(store.service, EtcdService.SHORT_JUMP_VERSION);
+      put(store, "before");
+      long first = put(store, "after one restore");
+      store.clock.advance(Duration.ofSeconds(1));
+      assertThat(first).isGreaterThan(1L << 40);
+      assertThat(put(store, "after two")).isBetween(first + 100_000, 100_000_000_000_000L);
+    }
+  }
+
+  @Test
+  void aStoreWithLongRevisionsKeepsThem() {
+    try (DirectStore store = restoredAt(1, 3)) {
+      store.contexts.upgrade(store.service, EtcdService.JUMPING_VERSION);
+      put(store, "before");
+      long first = put(store, "restored by release 0.5");
+      store.contexts.upgrade(store.service, EtcdService.SHORT_JUMP_VERSION);
+      assertThat(put(store, "upgraded")).isEqualTo(first + 1);
+      store.clock.advance(Duration.ofSeconds(1));
+      assertThat(put(store, "restored again")).isGreaterThanOrEqualTo(first + 999_000);
     }
   }
 }

@@ -8,7 +8,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
-/** Lists only this gateway, because clients that sync their endpoints dial every member. */
+/** Lists the advertised gateways, because clients that sync their endpoints dial every member. */
 @NullMarked
 final class ClusterEndpoint extends ClusterGrpc.ClusterImplBase {
   private final StoreClient store;
@@ -23,15 +23,18 @@ final class ClusterEndpoint extends ClusterGrpc.ClusterImplBase {
 
   @Override
   public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> call) {
-    call.onNext(
-        MemberListResponse.newBuilder()
-            .setHeader(identity.header(store.revision()))
-            .addMembers(
-                Member.newBuilder()
-                    .setId(identity.memberId())
-                    .setName("lockstep-gateway")
-                    .addClientUrls(url.get()))
-            .build());
+    MemberListResponse.Builder list =
+        MemberListResponse.newBuilder().setHeader(identity.header(store.revision()));
+    // A member for each, because a client may take only one URL of a member.
+    for (String each : url.get().split(",", -1)) {
+      int position = list.getMembersCount();
+      list.addMembers(
+          Member.newBuilder()
+              .setId(identity.memberId() + position)
+              .setName("lockstep-gateway" + (position == 0 ? "" : "-" + (position + 1)))
+              .addClientUrls(each));
+    }
+    call.onNext(list.build());
     call.onCompleted();
   }
 }

@@ -44,9 +44,11 @@ public final class Gateway implements AutoCloseable {
    * How a gateway listens.
    *
    * @param tls null for plain text, which is allowed only on a loopback address
-   * @param advertisedUrl what MemberList names; null for the address on which it listens
+   * @param advertisedUrl what MemberList names, with commas between several; null for the address
+   *     on which it listens
    * @param memoryBytes the most that requests may occupy, and also large answers
-   * @param ignoresPasswords whether a client that sends a password is served without it, or refused
+   * @param ignoresPasswords whether a client that sends a password is served without a warning in
+   *     the log
    */
   public record Options(
       InetSocketAddress address,
@@ -55,18 +57,18 @@ public final class Gateway implements AutoCloseable {
       long memoryBytes,
       boolean ignoresPasswords) {
 
-    /** Options that ignore passwords, as an etcd without users does. */
+    /** Options that warn of the first password, because none is checked. */
     public Options(
         InetSocketAddress address,
         @Nullable TlsFiles tls,
         @Nullable String advertisedUrl,
         long memoryBytes) {
-      this(address, tls, advertisedUrl, memoryBytes, true);
+      this(address, tls, advertisedUrl, memoryBytes, false);
     }
 
-    /** The same options for a gateway that refuses every login, because it cannot check one. */
-    public Options refusingPasswords() {
-      return new Options(address, tls, advertisedUrl, memoryBytes, false);
+    /** The same options without that warning. */
+    public Options ignoringPasswords() {
+      return new Options(address, tls, advertisedUrl, memoryBytes, true);
     }
 
     /** Options that let requests and answers have a quarter of the heap each. */
@@ -200,7 +202,7 @@ public final class Gateway implements AutoCloseable {
     return server.port();
   }
 
-  /** The URL that clients are told. */
+  /** The URL that clients are told, or several with commas between them. */
   public String url() {
     String advertised = options.advertisedUrl();
     if (advertised != null) {

@@ -4,7 +4,7 @@ import dev.lockstep.apps.etcd.proto.Reply;
 import dev.lockstep.apps.etcd.proto.ResponseHeader;
 import org.jspecify.annotations.NullMarked;
 
-/** How the gateway presents itself: as the only member, and the leader, of a cluster. */
+/** How the gateway presents itself: as the first member, and the leader, of a cluster. */
 @NullMarked
 record Identity(long clusterId, long memberId) {
   static final long TERM = 1;

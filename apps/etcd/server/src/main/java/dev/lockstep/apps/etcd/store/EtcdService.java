@@ -7,6 +7,8 @@ import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Replier;
+import dev.lockstep.api.ServiceCondition;
+import dev.lockstep.api.ServiceHealth;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.Snapshot;
@@ -16,7 +18,6 @@ import dev.lockstep.apps.etcd.proto.Command;
 import dev.lockstep.apps.etcd.proto.StoreStatus;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,7 @@ public final class EtcdService
         ManagedService,
         StateSize,
         ServiceWarnings,
+        ServiceHealth,
         VersionedService,
         DiskReserve {
   /**
@@ -45,6 +47,9 @@ public final class EtcdService
    * not read the value that it replaces.
    */
   public static final int JUMPING_VERSION = 2;
+
+  /** From this version on, that revision has at most 14 digits. */
+  public static final int SHORT_JUMP_VERSION = 3;
 
   private final List<Long> restores;
   private final Supplier<Versions> versions;
@@ -73,7 +78,7 @@ public final class EtcdService
 
   @Override
   public int version() {
-    return JUMPING_VERSION;
+    return SHORT_JUMP_VERSION;
   }
 
   @Override
@@ -91,7 +96,8 @@ public final class EtcdService
     if (first.serviceVersion() >= JUMPING_VERSION) {
       state.afterRestores(
           restores.stream().filter(after -> after < first.instance()).count(),
-          first.timestampMicros());
+          first.timestampMicros(),
+          first.serviceVersion() >= SHORT_JUMP_VERSION);
     }
     long before = state.keys.revision();
     state.beginBatch(first.timestampMicros());
@@ -185,19 +191,28 @@ public final class EtcdService
   }
 
   @Override
-  public List<String> warnings() {
+  public String quotaRemedy() {
+    return "Delete keys and compact, or see 'lockstep etcd retention' and 'lockstep etcd quota'.";
+  }
+
+  @Override
+  public List<ServiceCondition> conditions(Group group) {
     StoreStatus status = published;
-    List<String> warnings = new ArrayList<>();
     if (status.getImporting()) {
-      warnings.add("the store serves nothing until 'lockstep etcd import' has finished");
+      return List.of(
+          ServiceCondition.degraded(
+              "the store serves nothing during an import",
+              "Wait for 'lockstep etcd import', or run it again if it has failed."));
     }
-    if (status.getFull()) {
-      warnings.add(
-          "the store is full; delete keys and compact, or see 'lockstep etcd retention' and 'lockstep etcd quota'");
-    }
-    if (ignoresRetention) {
-      warnings.add("the store's retention has no effect before 'lockstep view upgrade-rules DIR'");
-    }
-    return warnings;
+    return status.getFull()
+        ? List.of(ServiceCondition.degraded("the store is full", quotaRemedy()))
+        : List.of();
+  }
+
+  @Override
+  public List<String> warnings() {
+    return ignoresRetention
+        ? List.of("the store's retention has no effect before 'lockstep view upgrade-rules DIR'")
+        : List.of();
   }
 }

@@ -25,6 +25,11 @@ final class StoreState {
   /** Of a snapshot that also counts the restores. */
   private static final int RESTORED_FORMAT = 3;
 
+  /** The start of 2026. Ticks have 14 digits until 2057. */
+  private static final long FIRST_TICK_MICROS = 1_767_225_600_000_000L;
+
+  private static final long TICK_MICROS = 10;
+
   private static final int SWEPT_PER_STEP = 256;
   private static final int MAX_SUBSCRIBERS = 1024;
   private static final long SUBSCRIPTION_MICROS = 60_000_000;
@@ -86,14 +91,21 @@ final class StoreState {
 
   /**
    * After a new restore, moves the revision past all that clients may hold, and compacts, so that
-   * they list again. The time in microseconds is such a revision, also if one backup is restored
-   * twice.
+   * they list again. The time is such a revision, also if one backup is restored twice, unless a
+   * store has taken more revisions than the time has units.
+   *
+   * @param isShort whether to count in ticks, because Lua's JSON keeps only 14 digits. A store that
+   *     is ahead of the ticks, as after an earlier jump to microseconds, keeps the microseconds
    */
-  void afterRestores(long count, long timestampMicros) {
+  void afterRestores(long count, long timestampMicros, boolean isShort) {
     if (count > restores && importing == 0) {
       restores = count;
       history = new History();
-      keys.startAt(Math.max(keys.revision() + 1, timestampMicros));
+      long ticks = (timestampMicros - FIRST_TICK_MICROS) / TICK_MICROS;
+      keys.startAt(
+          isShort && ticks > keys.revision()
+              ? ticks
+              : Math.max(keys.revision() + 1, timestampMicros));
     }
   }
 
