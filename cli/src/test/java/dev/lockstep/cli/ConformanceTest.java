@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.launch.JvmLauncher;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -47,13 +49,16 @@ class ConformanceTest extends GroupTest {
     usage.group = group;
     mount("g");
     usage.found();
+
     if (Applications.extensionOf(ClusterDirectory.open(group.path("g"))).nodes().isPresent()) {
       BackgroundProcesses.launcher = new JvmLauncher(Main.class);
     }
     startUnderASupervisor();
     rollUnderLoad();
     fillTheDisk();
+    fillTheQuota();
     replaceBehindAReadOnlyClient();
+    replaceAllFounders();
     backUpAndRestore();
   }
 
@@ -140,6 +145,31 @@ class ConformanceTest extends GroupTest {
     writeAndCheck(CLIENT, "filled");
   }
 
+  private void fillTheQuota() throws Exception {
+    if (usage.limit(true, writes)) {
+      isRefusedAndStatusSays("quota");
+      usage.limit(false, writes);
+      awaitHealth();
+      writeAndCheck(CLIENT, "reached the quota");
+    }
+  }
+
+  private void isRefusedAndStatusSays(String remedy) {
+    assertThatThrownBy(() -> usage.use(CLIENT, writes));
+    Await.until(
+        "status fails, and names '" + remedy + "'",
+        () -> {
+          Commands.Output status = group.run("status @g");
+          return status.code() == 1
+              && status.out().contains("DEGRADED")
+              && status.out().contains(remedy);
+        });
+  }
+
+  private void awaitHealth() {
+    Await.until("the group is healthy", () -> group.run("status @g").code() == 0);
+  }
+
   /** The client cannot store the view that it learns. */
   private void replaceBehindAReadOnlyClient() throws Exception {
     mount("program");
@@ -149,26 +179,42 @@ class ConformanceTest extends GroupTest {
       }
     }
     assertThat(shell("mount -o remount,ro @program")).isZero();
-    usage.replace();
+    usage.replace(usage.replaced++);
     assertThat(ClusterDirectory.open(group.path("g")).view().members())
         .extracting(View.Member::replica)
         .containsExactly(1, 2, 3, 4, 5, 6, 7);
     writeAndCheck("program/client", "replaced a member");
   }
 
+  private void replaceAllFounders() throws Exception {
+    while (usage.replaced < Usage.OWNERS) {
+      usage.replace(usage.replaced++);
+    }
+    writeAndCheck(CLIENT, "replaced all founders");
+  }
+
+  /** The application's own files are those of the first day, and the founders have left nothing. */
   private void backUpAndRestore() throws Exception {
     Object saved = usage.state(writes);
-    assertThat(group.json("backup @g/replica-2 @backup").required("vouched").asBoolean()).isTrue();
+    assertThat(group.json("backup @g/replica-9 @backup").required("vouched").asBoolean()).isTrue();
     Object latest = writeAndCheck(CLIENT, "backed up");
     usage.keepCopy();
-    loseData(1, 2, 3, 4, 5, 6, 7);
+    loseData(IntStream.range(Usage.OWNERS, 2 * Usage.OWNERS).toArray());
+    for (int founder = 0; founder < Usage.OWNERS; founder++) {
+      group.delete("g/replica-" + founder);
+    }
+    group.delete("g/views");
+    group.copy("backup/cluster.yaml", "g/cluster.yaml");
     assertThat(group.ok("restore @backup @g --forget-later-decisions"))
         .contains(usage.resumption());
     up();
+    if (!usage.resumption().isEmpty()) {
+      isRefusedAndStatusSays(usage.resumption());
+    }
     boolean hasLatest = usage.resume();
     writes -= hasLatest ? 0 : 1;
     assertThat(usage.state(writes)).isEqualTo(hasLatest ? latest : saved);
     writeAndCheck(CLIENT, "restored");
-    Await.until("the group is healthy", () -> group.run("status @g").code() == 0);
+    awaitHealth();
   }
 }

@@ -60,12 +60,13 @@ final class FabricUsage extends Usage.Counted {
             .message(number, 10)
             .toByteArray();
     List<String> answers = new ArrayList<>();
-    for (int id = 1; id <= 3; id++) {
+    for (int id = replaced + 1; id <= replaced + 3; id++) {
       ManagedChannel connection =
           Grpc.newChannelBuilder(
                   "localhost:" + (group.basePort() + 10 * id + 4),
                   TlsChannelCredentials.newBuilder()
-                      .trustManager(network.orderers().get(id).resolve("tls/ca.crt").toFile())
+                      .trustManager(
+                          network.orderers().get(id % OWNERS).resolve("tls/ca.crt").toFile())
                       .build())
               .build();
       try {
@@ -92,7 +93,7 @@ final class FabricUsage extends Usage.Counted {
   @Override
   Object state(int writes) throws Exception {
     int height = group.json("fabric status @g").findValue("height").asInt();
-    String blocks = "g/frontend-1/blocks/" + CHANNEL;
+    String blocks = "g/frontend-" + (replaced + 1) + "/blocks/" + CHANNEL;
     Await.until(
         "the frontend has all blocks",
         () -> LedgerReader.read(group.path(blocks), block -> {}).height() == height);
@@ -101,13 +102,13 @@ final class FabricUsage extends Usage.Counted {
   }
 
   @Override
-  void replace() throws Exception {
-    String card = keygen(OWNERS);
-    group.ok("fabric add-node @g " + card + " --replace 0");
-    group.ok("fabric invite @g " + card + " @invitation");
-    group.ok("fabric install @g @invitation");
+  void replace(int founder) throws Exception {
+    String card = keygen(OWNERS + founder);
+    group.ok("fabric add-node @g " + card + " --replace " + founder);
+    group.ok("fabric invite @g " + card + " @invitation-" + founder);
+    group.ok("fabric install @g @invitation-" + founder);
     group.ok("up @g --timeout 180");
-    Await.until("node 0 retires", () -> Files.exists(group.path("g/replica-0/retired")));
+    Await.until("it retires", () -> Files.exists(group.path("g/replica-" + founder + "/retired")));
   }
 
   @Override
@@ -119,8 +120,8 @@ final class FabricUsage extends Usage.Counted {
   @Override
   void keepCopy() throws IOException {
     group.ok("down @g");
-    group.copy("g/frontend-1/blocks", "peer");
-    for (int id = 0; id <= OWNERS; id++) {
+    group.copy("g/frontend-" + replaced + "/blocks", "peer");
+    for (int id = replaced; id < replaced + OWNERS; id++) {
       group.delete("g/replica-" + id + "/blocks", "g/frontend-" + id + "/blocks");
     }
   }

@@ -24,6 +24,9 @@ class Usage {
   final String init;
   TestGroup group;
 
+  /** So many founders have left. The members have the next ids. */
+  int replaced;
+
   Usage(String name, String init) {
     this.name = name;
     this.init = init;
@@ -89,12 +92,29 @@ class Usage {
     return Optional.empty();
   }
 
-  /** Replaces member 0 by a new owner. */
-  void replace() throws Exception {
-    String command = "view replace @g 0 --timeout 180 --public " + keygen(OWNERS);
-    group.ok(command + " --propose @first");
-    group.approve("@g", "@first");
-    group.ok("view submit @g @first");
+  /** All kinds of ordinary calls, of which the last is a write. Throws if one is refused. */
+  void use(String client, int number) throws Exception {
+    write(client, number);
+  }
+
+  /** Sets a quota that leaves no room, or a large one. Returns false if there is no quota. */
+  boolean limit(boolean isTight, int writes) throws Exception {
+    return false;
+  }
+
+  final boolean limit(String command, boolean isTight) {
+    group.ok(command + (isTight ? " @g 1B" : " @g 64MiB"));
+    return true;
+  }
+
+  /** Replaces a founder by a new owner. */
+  void replace(int founder) throws Exception {
+    String command =
+        "view replace @g " + founder + " --timeout 180 --public " + keygen(OWNERS + founder);
+    String file = " @proposal-" + founder;
+    group.ok(command + " --propose" + file);
+    group.approve("@g", file);
+    group.ok("view submit @g" + file);
     group.ok("up @g --timeout 180" + options());
     group.ok(command);
   }

@@ -20,7 +20,7 @@ final class Usages {
   static List<Usage> known() {
     return List.of(
         new Keys("kv", "init"),
-        new Keys("ledger", "init --ledger"),
+        new Ledger(),
         new Tables(),
         new Notary(),
         new Etcd(),
@@ -31,7 +31,7 @@ final class Usages {
         new FabricUsage());
   }
 
-  private static final class Keys extends Usage.Counted {
+  private static class Keys extends Usage.Counted {
     Keys(String name, String init) {
       super(name, init);
     }
@@ -47,8 +47,42 @@ final class Usages {
     }
 
     @Override
+    boolean limit(boolean isTight, int writes) throws IOException {
+      return limit("kv quota", isTight);
+    }
+
+    @Override
     Object state(int writes) {
       return Workload.KV.stored(group, writes).size();
+    }
+  }
+
+  private static final class Ledger extends Keys {
+    Ledger() {
+      super("ledger", "init --ledger");
+    }
+
+    @Override
+    void prepare() {
+      group.ok("trust @g @trust.yaml");
+    }
+
+    @Override
+    boolean limit(boolean isTight, int writes) throws IOException {
+      long used = group.json("ledger quota @g").required("state_bytes").asLong();
+      group.ok("ledger quota @g " + (isTight ? (used + 160) + "B" : "1GiB"));
+      return true;
+    }
+
+    @Override
+    void keepCopy() {
+      group.ok("ledger mirror @g @mirror --commands");
+    }
+
+    @Override
+    boolean resume() {
+      group.ok("ledger audit @mirror --trust @trust.yaml --service kv");
+      return false;
     }
   }
 
@@ -65,6 +99,11 @@ final class Usages {
     @Override
     void write(String client, int number) {
       group.ok("map put @%s %d v --timeout 60".formatted(client, number));
+    }
+
+    @Override
+    boolean limit(boolean isTight, int writes) {
+      return limit("map quota", isTight);
     }
 
     @Override
@@ -85,6 +124,17 @@ final class Usages {
     }
 
     @Override
+    void prepare() {
+      group.ok("trust @g @trust.yaml");
+    }
+
+    @Override
+    boolean limit(boolean isTight, int writes) {
+      group.ok("notary limits @g --states " + (isTight ? writes : 100_000));
+      return true;
+    }
+
+    @Override
     Object state(int writes) {
       return Workload.NOTARY.stored(group, writes + 1).size();
     }
@@ -97,7 +147,6 @@ final class Usages {
     @Override
     void keepCopy() {
       group.ok("ledger mirror @g @mirror --commands");
-      group.ok("trust @g @trust.yaml");
     }
 
     @Override
@@ -118,6 +167,11 @@ final class Usages {
       try (ServiceProxy proxy = connect(client)) {
         StoreClient.await(new StoreClient(proxy).write(Command.newBuilder().setPut(put)));
       }
+    }
+
+    @Override
+    boolean limit(boolean isTight, int writes) {
+      return limit("etcd quota", isTight);
     }
 
     @Override
@@ -145,6 +199,11 @@ final class Usages {
     }
 
     @Override
+    boolean limit(boolean isTight, int writes) {
+      return limit("kv quota", isTight);
+    }
+
+    @Override
     Object state(int writes) {
       return Workload.SHARDS.stored(group, writes).size();
     }
@@ -162,6 +221,7 @@ final class Usages {
   }
 
   private static final class Contract extends Usage.Counted {
+    private String code;
     private String token;
 
     Contract() {
@@ -171,8 +231,23 @@ final class Usages {
     @Override
     void prepare() {
       group.ok("contract deployers @g --add client");
-      String code = group.ok("contract store @g ../apps/contract/examples/token.wasm");
-      token = group.ok("contract instantiate @g " + code.strip() + " {\"supply\":100000}").strip();
+      code = group.ok("contract store @g ../apps/contract/examples/token.wasm").strip();
+      token = instantiate();
+    }
+
+    private String instantiate() {
+      return group.ok("contract instantiate @g " + code + " {\"supply\":100000}").strip();
+    }
+
+    @Override
+    void use(String client, int number) {
+      instantiate();
+      write(client, number);
+    }
+
+    @Override
+    boolean limit(boolean isTight, int writes) {
+      return limit("contract quota", isTight);
     }
 
     @Override
@@ -210,8 +285,19 @@ final class Usages {
     }
 
     @Override
-    void replace() throws Exception {
-      super.replace();
+    void use(String client, int number) throws IOException {
+      state(number);
+      write(client, number);
+    }
+
+    @Override
+    boolean limit(boolean isTight, int writes) {
+      return limit("secret quota", isTight);
+    }
+
+    @Override
+    void replace(int founder) throws Exception {
+      super.replace(founder);
       group.ok("secret reshare @g");
     }
 
