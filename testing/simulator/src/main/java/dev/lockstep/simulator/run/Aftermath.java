@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Aftermath {
   /**
-   * A start that repairs its files waits seconds for an answer, whatever the run's timeouts are.
+   * Whatever the run's timeouts are, a start waits 50 s for a lost piece that only an absent member
+   * may have, in each of its two checkpoints.
    */
-  private static final long REPAIR_MICROS = 40_000_000;
+  private static final long REPAIR_MICROS = 110_000_000;
 
   /** A stalled group takes the checkpoint that proves a state after 6.4 s (RULES 59). */
   private static final long PROOF_MICROS = 8_000_000;
