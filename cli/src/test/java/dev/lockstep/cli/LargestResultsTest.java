@@ -11,33 +11,64 @@ import dev.lockstep.apps.etcd.proto.Command;
 import dev.lockstep.apps.etcd.proto.PutRequest;
 import dev.lockstep.apps.etcd.proto.RangeQuery;
 import dev.lockstep.apps.etcd.proto.RangeRequest;
+import dev.lockstep.apps.ledger.Entry;
+import dev.lockstep.apps.ledger.LedgerClient;
+import dev.lockstep.apps.ledger.notary.StateRef;
+import dev.lockstep.apps.ledger.notary.TimeWindow;
+import dev.lockstep.apps.ledger.notary.Transaction;
+import dev.lockstep.apps.ledger.notary.TxId;
 import dev.lockstep.apps.secret.SecretClient;
 import dev.lockstep.apps.shards.ShardCommands;
 import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.cli.fixtures.OrderingInvoker;
 import dev.lockstep.cli.fixtures.ServingCommand;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.fabric.deliver.Wire;
+import dev.lockstep.fabric.load.Envelopes;
+import dev.lockstep.fabric.msp.MspFolder;
+import dev.lockstep.fabric.sample.SampleNetwork;
 import dev.lockstep.services.echo.EchoService;
 import dev.lockstep.services.kv.KeyValueStore;
 import dev.lockstep.services.map.BftMapList;
+import dev.lockstep.sql.server.engine.H2Agent;
+import dev.lockstep.testsupport.Await;
+import io.grpc.CallOptions;
+import io.grpc.Grpc;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.hyperledger.fabric.protos.common.Status;
+import org.hyperledger.fabric.protos.orderer.BroadcastResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Many clients ask at once for a service's longest results, more than its heap holds. The replica
- * goes on, and starts again from that log. The other services have only short results, apart from
- * the databases, whose own tests fill their heaps.
+ * goes on, and starts again from that log. The other services have only short results.
  */
 @Tag("slow")
 class LargestResultsTest extends GroupTest {
@@ -45,12 +76,14 @@ class LargestResultsTest extends GroupTest {
   private static final long ASKED_BYTES = 2L * HEAP_MIB << 20;
   private static final int CLIENTS = 8;
   private static final int PART_BYTES = 90_000;
+  private static final int COMMAND_BYTES = 500_000;
+  private static final int ENVELOPE_BYTES = 10_000_000;
   private static final Duration PATIENCE = Duration.ofSeconds(120);
 
   private byte[] query = {};
   private int resultBytes;
 
-  /** Secrets need four replicas. The others run in this JVM. */
+  /** Secrets and Fabric need four replicas. */
   private final List<ServingCommand> others = new ArrayList<>();
 
   @AfterEach
@@ -68,7 +101,8 @@ class LargestResultsTest extends GroupTest {
     "etcd, etcd init --heap 128MiB, ''",
     "shards, shards init-group, ''",
     "contract, contract init --heap 128MiB, ''",
-    "secret, secret init --heap 128MiB, ''"
+    "secret, secret init --heap 128MiB, ''",
+    "notary, notary init --heap 128MiB, ''"
   })
   void aSmallHeapOutlivesThem(String service, String init, String options) throws Exception {
     int faults = service.equals("secret") ? 1 : 0;
@@ -91,14 +125,155 @@ class LargestResultsTest extends GroupTest {
     }
   }
 
+  @Test
+  void aLedgerOutlivesItsAuditors() throws Exception {
+    group.init("--faults 0 --ledger --parameter ledger.auditors=all --request-bytes 1MiB");
+    try (ServingCommand replica = start("--service kv");
+        ServiceProxy proxy = connect("g")) {
+      LedgerClient ledger = new LedgerClient(proxy);
+      new KeyValueStore(ledger).put(new byte[1], new byte[COMMAND_BYTES]);
+      Entry entry = ledger.entry(0);
+      List<ServiceProxy> auditors = new ArrayList<>();
+      try {
+        for (int i = 0; i < CLIENTS; i++) {
+          group.ok("client-cert @g n" + i);
+          auditors.add(connect("g/client-n" + i));
+        }
+        assertThat(
+                atOnce(
+                    (int) (ASKED_BYTES / COMMAND_BYTES),
+                    i -> new LedgerClient(auditors.get(i % CLIENTS)).command(entry).isPresent()))
+            .contains(true);
+      } finally {
+        auditors.forEach(ServiceProxy::close);
+      }
+      assertThat(ledger.command(entry)).isPresent();
+      assertThat(replica.output()).doesNotContain("OutOfMemoryError");
+    }
+  }
+
+  /** A query may be refused for lack of memory, but only while others run. */
+  @Test
+  void aDatabaseOutlivesThem() throws Exception {
+    group.ok("sql init @g --faults 0 --base-port " + group.basePort());
+    Manifest manifest = new Manifest();
+    manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+    manifest.getMainAttributes().putValue("Premain-Class", H2Agent.class.getName());
+    new JarOutputStream(Files.newOutputStream(group.path("agent.jar")), manifest).close();
+    try (ServingCommand replica =
+        start("sql replica @g/replica-0", 2 * HEAP_MIB, "-javaagent:" + group.path("agent.jar"))) {
+      Await.until("it serves", () -> group.run("status @g").code() == 0);
+      List<String> outcomes = atOnce(4 * CLIENTS, i -> longestQuery());
+      assertThat(replica.output()).doesNotContain("OutOfMemoryError");
+      assertThat(outcomes).isSubsetOf("300 rows", "53200");
+      assertThat(longestQuery()).isEqualTo("300 rows");
+    }
+  }
+
+  /** Returns how many rows it had, or its SQLState. */
+  private String longestQuery() {
+    try (Connection connection = DriverManager.getConnection("jdbc:lockstep:" + group.path("g"));
+        ResultSet rows =
+            connection
+                .createStatement()
+                .executeQuery("select repeat('x', 100000) || x from system_range(1, 300)")) {
+      int count = 0;
+      while (rows.next()) {
+        count++;
+      }
+      return count + " rows";
+    } catch (SQLException e) {
+      return e.getSQLState().equals("53200") ? "53200" : e.toString();
+    }
+  }
+
+  @Test
+  void anOrderingNodeOutlivesItsReaders() throws Exception {
+    SampleNetwork network = SampleNetwork.write(group.path("network"), 4, List.of(1));
+    Path orderer = network.orderers().get(0);
+    group.ok(
+        "fabric init @g --msp-id OrdererMSP --genesis %s --orderer %s --base-port %d"
+            .formatted(
+                network.genesis().get(0),
+                network.orderers().stream().map(Path::toString).collect(Collectors.joining(",")),
+                group.basePort()));
+    for (int id = 1; id <= 3; id++) {
+      others.add(start("fabric node @g/replica-" + id, 2 * HEAP_MIB));
+    }
+    Envelopes envelopes =
+        new Envelopes(
+            MspFolder.signer(network.client(), SampleNetwork.CLIENTS), SampleNetwork.channel(1));
+    ManagedChannel connection =
+        Grpc.newChannelBuilder(
+                "localhost:" + (group.basePort() + 4),
+                TlsChannelCredentials.newBuilder()
+                    .trustManager(orderer.resolve("tls/ca.crt").toFile())
+                    .build())
+            .maxInboundMessageSize(2 * ENVELOPE_BYTES)
+            .build();
+    try (ServingCommand node = start("fabric node @g/replica-0", 2 * HEAP_MIB)) {
+      node.await("(?s)ready.*(ready)");
+      for (int i = 0; i < 2; i++) {
+        byte[] answer =
+            ClientCalls.blockingUnaryCall(
+                connection,
+                Wire.BROADCAST,
+                CallOptions.DEFAULT,
+                envelopes.message(i, ENVELOPE_BYTES).toByteArray());
+        assertThat(BroadcastResponse.parseFrom(answer).getStatus()).isEqualTo(Status.SUCCESS);
+      }
+      Await.until("all blocks are there", () -> deliver(connection, envelopes).equals("2 blocks"));
+      List<String> outcomes = atOnce(5 * CLIENTS, i -> deliver(connection, envelopes));
+      assertThat(node.output()).doesNotContain("OutOfMemoryError");
+      assertThat(outcomes).contains("2 blocks").isSubsetOf("2 blocks", "RESOURCE_EXHAUSTED");
+      assertThat(deliver(connection, envelopes)).isEqualTo("2 blocks");
+    } finally {
+      connection.shutdownNow();
+    }
+  }
+
+  /** Returns how many large blocks came, or why the stream failed. A slow reader may lose it. */
+  private static String deliver(ManagedChannel connection, Envelopes envelopes) {
+    try {
+      Iterator<Wire.Message> blocks =
+          ClientCalls.blockingServerStreamingCall(
+              connection,
+              Wire.DELIVER,
+              CallOptions.DEFAULT.withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS),
+              envelopes.storedBlocks(1, ByteString.EMPTY).toByteArray());
+      int count = 0;
+      while (blocks.hasNext()) {
+        count += blocks.next().body().length > ENVELOPE_BYTES ? 1 : 0;
+      }
+      return count + " blocks";
+    } catch (StatusRuntimeException e) {
+      return e.getStatus().getCode().name();
+    }
+  }
+
+  private static <T> List<T> atOnce(int count, IntFunction<T> call) {
+    List<CompletableFuture<T>> calls =
+        IntStream.range(0, count)
+            .mapToObj(
+                i ->
+                    CompletableFuture.supplyAsync(
+                        () -> call.apply(i), task -> new Thread(task).start()))
+            .toList();
+    return calls.stream().map(CompletableFuture::join).toList();
+  }
+
   private ServingCommand start(String options) throws Exception {
-    ServingCommand replica =
-        ServingCommand.inJvm(
-            group.path(""),
-            List.of("-Xmx" + HEAP_MIB + "m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError"),
-            group.arguments("replica @g/replica-0 " + options));
+    ServingCommand replica = start("replica @g/replica-0 " + options, HEAP_MIB);
     replica.await("(peers at)");
     return replica;
+  }
+
+  private ServingCommand start(String command, int heapMib, String... javaOptions)
+      throws IOException {
+    List<String> options = new ArrayList<>(List.of(javaOptions));
+    options.addAll(
+        List.of("-Xmx" + heapMib + "m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError"));
+    return ServingCommand.inJvm(group.path(""), options, group.arguments(command));
   }
 
   private ServiceProxy connect(String folder) throws IOException {
@@ -133,6 +308,7 @@ class LargestResultsTest extends GroupTest {
           range(ShardCommands.around(noting));
         }
         case "contract" -> module(noting);
+        case "notary" -> conflict(noting);
         default -> {
           SecretClient secrets = new SecretClient(proxy, noting, PATIENCE);
           secrets.put("s", new byte[SecretClient.MAX_VALUE_BYTES], List.of());
@@ -178,6 +354,20 @@ class LargestResultsTest extends GroupTest {
             .toByteArray());
   }
 
+  /** The second transaction is told of each state that the first has consumed. */
+  private static void conflict(Invoker invoker) {
+    List<StateRef> states =
+        IntStream.range(0, Transaction.MAX_STATES).mapToObj(i -> new StateRef(id(0), i)).toList();
+    for (int id = 1; id <= 2; id++) {
+      invoker.invokeOrdered(
+          new Transaction(id(id), states, List.of(), TimeWindow.ALWAYS).command());
+    }
+  }
+
+  private static TxId id(int number) {
+    return TxId.parse("%064x".formatted(number));
+  }
+
   /** A custom section of 2^16 bytes makes the module long. */
   private void module(Invoker invoker) throws IOException {
     group.ok("contract deployers @g --add client");
@@ -190,11 +380,15 @@ class LargestResultsTest extends GroupTest {
     contracts.module(stored.name());
   }
 
-  /** The first client has all rights, and the others have those that everybody has. */
+  /**
+   * The first client has all rights, and the others have those that everybody has. Long requests
+   * come from few clients, because this heap is too small for the request budgets of many.
+   */
   private void flood() throws IOException {
+    int count = query.length < PART_BYTES ? CLIENTS : 2;
     List<ServiceProxy> clients = new ArrayList<>();
     try {
-      for (int i = 0; i < CLIENTS; i++) {
+      for (int i = 0; i < count; i++) {
         group.ok("client-cert @g n" + i);
         ServiceProxy other = connect("g/client-n" + i);
         if (other.invokeOrdered(query).length < resultBytes / 2) {
@@ -202,18 +396,17 @@ class LargestResultsTest extends GroupTest {
           other = connect("g");
         }
         clients.add(other);
-        for (int warming = 0; warming < 10; warming++) {
+        for (int warming = 0; warming < 10 && query.length < PART_BYTES; warming++) {
           other.invokeOrdered("short results make long bundles".getBytes(UTF_8));
         }
       }
       List<CompletableFuture<?>> calls = new ArrayList<>();
       for (int i = 0; i < ASKED_BYTES / resultBytes; i++) {
-        calls.add(
-            clients.get(i % CLIENTS).invokeOrderedAsync(query).handle((result, failure) -> 0));
+        calls.add(clients.get(i % count).invokeOrderedAsync(query).handle((result, failure) -> 0));
       }
       calls.forEach(CompletableFuture::join);
       for (int i = 0; i < ASKED_BYTES / resultBytes; i++) {
-        calls.add(clients.get(i % CLIENTS).invokeUnorderedAsync(query).thenApply(result -> 0));
+        calls.add(clients.get(i % count).invokeUnorderedAsync(query).thenApply(result -> 0));
       }
       calls.forEach(CompletableFuture::join);
     } finally {

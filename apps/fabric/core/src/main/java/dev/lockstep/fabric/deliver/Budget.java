@@ -30,6 +30,13 @@ public final class Budget {
     this.limitBytes = limitBytes;
   }
 
+  /**
+   * So many bytes, or an eighth of a smaller heap, whose size also bounds the network's buffers.
+   */
+  public static long withinHeap(long bytes) {
+    return Math.min(bytes, Runtime.getRuntime().maxMemory() / 8);
+  }
+
   /** Bytes that are held now. */
   public synchronized long heldBytes() {
     return heldBytes;

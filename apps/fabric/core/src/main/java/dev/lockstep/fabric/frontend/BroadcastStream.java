@@ -2,6 +2,7 @@ package dev.lockstep.fabric.frontend;
 
 import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.block.EnvelopeForm;
+import dev.lockstep.fabric.deliver.Budget;
 import dev.lockstep.fabric.node.Commands.Verdict;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -22,7 +23,7 @@ final class BroadcastStream implements StreamObserver<byte[]> {
   private static final long MOST_BYTES = 16L << 20;
 
   /** Of all streams together; beyond that each has one envelope under way. */
-  static final long MOST_BYTES_OF_ALL = 256L << 20;
+  static final long MOST_BYTES_OF_ALL = Budget.withinHeap(256L << 20);
 
   private final ServerCallStreamObserver<byte[]> call;
   private final Function<ByteString, CompletableFuture<Verdict>> order;

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class Frontend implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Frontend.class);
   private static final int PROGRESS_SECONDS = 5;
-  private static final long SENDING_BYTES = 256L << 20;
+  private static final long SENDING_BYTES = Budget.withinHeap(256L << 20);
   private static final int MOST_STREAMS = 4_096;
 
   private final ScheduledExecutorService executor;

@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
 
 /** Where frontends and other nodes fetch the blocks of a node, with its own signature only. */
 public final class NodeServer implements AutoCloseable {
-  private static final long SENDING_BYTES = 128L << 20;
+  private static final long SENDING_BYTES = Budget.withinHeap(128L << 20);
   private static final int MOST_STREAMS = 4096;
   private static final int MOST_REQUEST_BYTES = 64 << 10;
 
