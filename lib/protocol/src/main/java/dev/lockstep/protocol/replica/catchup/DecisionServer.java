@@ -107,7 +107,7 @@ public final class DecisionServer {
       return;
     }
     for (long t = Math.max(1, Math.max(from, peer.pushedUpTo) + 1);
-        t <= lastFor(other) && peer.pushesLeft > 0 && mayHave(other);
+        t <= lastFor(other) && peer.pushesLeft > 0 && mayBePushed(other);
         t++, peer.pushesLeft--) {
       DecisionLog.Entry entry = inMemoryOrNull(t);
       if (entry == null || peer.pushedBytes + entry.bytes() > PUSHED_BYTES) {
@@ -137,6 +137,12 @@ public final class DecisionServer {
   private boolean mayHave(int other) {
     return costs.has(other, Cost.ANSWERED_BYTES)
         && (isDue(peers.of(other)) || costs.has(other, Cost.BYTES_GIVEN_AGAIN));
+  }
+
+  /** Pushes leave half of each budget to the peer's questions, which alone bring long bodies. */
+  private boolean mayBePushed(int other) {
+    return costs.hasPlenty(other, Cost.ANSWERED_BYTES)
+        && (isDue(peers.of(other)) || costs.hasPlenty(other, Cost.BYTES_GIVEN_AGAIN));
   }
 
   /**

@@ -104,6 +104,12 @@ public final class PeerCosts {
     return account(peer, cost).hasSome();
   }
 
+  /** Whether more than half of its account is left. Nothing is charged or counted. */
+  public boolean hasPlenty(int peer, Cost cost) {
+    Account account = account(peer, cost);
+    return account.hasSome() && account.left > account.atOnce / 2;
+  }
+
   /** The peer caused this much of it: charged whatever is left, since the work is done. */
   public void owe(int peer, Cost cost, long amount) {
     account(peer, cost).left -= amount;

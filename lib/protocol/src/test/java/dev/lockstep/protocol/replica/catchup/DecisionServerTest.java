@@ -52,6 +52,20 @@ class DecisionServerTest {
     assertThat(facts.sent.get(2).message()).isEqualTo(new Message.Fetched(9, 11, 1, 10));
   }
 
+  /** F106: pushes lack the long bodies, for which the peer must ask. */
+  @Test
+  void repeatedPushesLeaveRoomForAQuestion() {
+    facts.deliverUpTo(32);
+    for (int period = 0; period < 1_000; period++) {
+      facts.advance(100_000);
+      server.onPeriod();
+      server.push(3, 0);
+    }
+    facts.sent.clear();
+    server.onFetch(3, new Message.FetchDecisions(1, 1, BYTES));
+    assertThat(decisions()).isEqualTo(1);
+  }
+
   @Test
   void answersWithinTheBytesThatWereAskedFor() {
     facts.deliverUpTo(10);
