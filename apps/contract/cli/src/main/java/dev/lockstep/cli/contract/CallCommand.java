@@ -7,6 +7,7 @@ import dev.lockstep.apps.contract.ContractLimits;
 import dev.lockstep.apps.contract.ContractMessage;
 import dev.lockstep.apps.contract.ContractParameters;
 import dev.lockstep.apps.contract.Result;
+import dev.lockstep.apps.contract.wasm.InvalidModuleException;
 import dev.lockstep.apps.contract.wasm.Program;
 import dev.lockstep.cli.ApplicationArgument;
 import dev.lockstep.cli.Applications;
@@ -164,12 +165,12 @@ abstract class CallCommand extends ApplicationArgument implements Callable<Integ
       throw new CommandFailure(Text.harmless(Calls.explain(result)) + hint);
     }
     unknown.forEach(
-        address ->
-            spec.commandLine()
-                .getErr()
-                .printf("WARNING: the group has never seen %s; check that address.%n", address)
-                .flush());
+        address -> warn("the group has never seen " + address + "; check that address"));
     return 0;
+  }
+
+  final void warn(String text) {
+    spec.commandLine().getErr().printf("WARNING: %s.%n", text).flush();
   }
 
   /** The option of a call of an entry point. */
@@ -223,9 +224,17 @@ abstract class CallCommand extends ApplicationArgument implements Callable<Integ
       try (InputStream in = Files.newInputStream(file)) {
         module = in.readNBytes(Program.MAX_BYTES + 1);
       }
-      String flaw = Calls.flaw(module).orElse(null);
-      if (flaw != null) {
-        throw new IOException(file + " cannot be a contract: " + flaw);
+      List<String> missing;
+      try {
+        missing = Calls.check(module).missingCapabilities();
+      } catch (InvalidModuleException e) {
+        throw new IOException(file + " cannot be a contract: " + Calls.flaw(e), e);
+      }
+      if (!missing.isEmpty()) {
+        warn(
+            "the module requires "
+                + Text.printable(String.join(", ", missing))
+                + ", which this host lacks; a message or query that needs such a capability fails");
       }
       return group -> group.client().store(module);
     }

@@ -5,10 +5,11 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.lockstep.apps.contract.ContractService;
 import dev.lockstep.apps.contract.Result;
 import dev.lockstep.apps.contract.wasm.InvalidModuleException;
-import dev.lockstep.apps.contract.wasm.LocalsLimit;
 import dev.lockstep.apps.contract.wasm.Program;
+import dev.lockstep.apps.contract.wasm.Rules;
 import dev.lockstep.cli.Text;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -34,17 +35,16 @@ final class Calls {
     }
   }
 
-  /** Why a module would be refused. Unlike the group, this may quote the interpreter. */
-  static Optional<String> flaw(byte[] module) {
-    try {
-      Program.of(module, LocalsLimit.SECOND_VERSION);
-      return Optional.empty();
-    } catch (InvalidModuleException e) {
-      Throwable cause = e.getCause();
-      return Optional.of(
-          e.getMessage()
-              + (cause == null ? "" : ": " + Text.printable(String.valueOf(cause.getMessage()))));
-    }
+  /** Checks a module by the newest rules. */
+  static Program check(byte[] module) throws InvalidModuleException {
+    return Program.of(module, Rules.of(ContractService.VERSION));
+  }
+
+  /** Why a module is refused. Unlike the group, this may quote the interpreter. */
+  static String flaw(InvalidModuleException refusal) {
+    Throwable cause = refusal.getCause();
+    return refusal.getMessage()
+        + (cause == null ? "" : ": " + Text.printable(String.valueOf(cause.getMessage())));
   }
 
   /** A sentence for a result that is not OK. */
@@ -56,6 +56,14 @@ final class Calls {
           case INVALID_MODULE -> "The module is refused: ";
           default -> "The call is refused: ";
         };
-    return subject + result.text().replaceFirst("[.\\s]+$", "") + ". Nothing has changed.";
+    String remedy =
+        switch (result.kind()) {
+          case OUT_OF_GAS -> " 'lockstep contract limits' shows and raises the group's gas limits.";
+          // The module has passed the check above.
+          case INVALID_MODULE ->
+              " A later version of the service takes it; run 'lockstep view upgrade-service DIR'.";
+          default -> "";
+        };
+    return subject + result.text().replaceFirst("[.\\s]+$", "") + ". Nothing has changed." + remedy;
   }
 }

@@ -7,6 +7,7 @@ import dev.lockstep.apps.contract.ContractService;
 import dev.lockstep.cli.managers.QuotaCommand;
 import dev.lockstep.cli.managers.StoredInitCommand;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.services.command.QuotaClient;
 import java.io.IOException;
 import java.util.HashMap;
@@ -55,8 +56,10 @@ final class ContractCommand {
     }
 
     @Override
-    protected int firstServiceVersion() {
-      return ContractService.VERSION;
+    protected int firstServiceVersion(int rules) {
+      return rules > RulesVersion.THIRD
+          ? ContractService.VERSION
+          : ContractService.MESSAGES_VERSION;
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.lockstep.apps.contract.ContractLimits;
 import dev.lockstep.apps.contract.ContractMessage;
 import dev.lockstep.apps.contract.ContractService;
 import dev.lockstep.apps.contract.Result;
+import dev.lockstep.apps.contract.wasm.InvalidModuleException;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.cluster.Receipts;
 import dev.lockstep.cli.web.ServedGroup;
@@ -157,17 +158,17 @@ final class ContractRoutes {
   }
 
   private Response store(Request request) {
-    Calls.flaw(request.body())
-        .ifPresent(
-            flaw -> {
-              throw Problem.notExecuted(
-                  422, "invalid-module", "The module is refused: " + flaw + ".");
-            });
+    try {
+      Calls.check(request.body());
+    } catch (InvalidModuleException e) {
+      throw Problem.notExecuted(
+          422, "invalid-module", "The module is refused: " + Calls.flaw(e) + ".");
+    }
     return call(request, contracts -> contracts.client().store(request.body()));
   }
 
   private boolean isUpgraded() {
-    return group.proxy().orElseThrow().view().serviceVersion() >= ContractService.VERSION;
+    return group.proxy().orElseThrow().view().serviceVersion() >= ContractService.MESSAGES_VERSION;
   }
 
   private Response show(Function<ContractClient, Object> read) {

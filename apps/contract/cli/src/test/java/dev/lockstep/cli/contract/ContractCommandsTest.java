@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -67,13 +68,13 @@ class ContractCommandsTest extends GroupTest {
     assertThat(
             group.refused(
                 "contract execute @g " + token + " " + transfer("c1-2", 1) + " --gas 9000"))
-        .contains("out of gas");
+        .contains("out of gas", "contract limits");
     assertThat(group.refused("contract execute @g " + token + " {to:1}")).contains("not JSON");
     assertThat(group.refused("contract query @g k0" + TOTAL)).contains("no contract");
     assertThat(group.refused("contract store @g " + EXAMPLES.resolve("hostile.wat")))
         .contains("binary");
     Files.write(group.path("large.wasm"), new byte[900_000]);
-    assertThat(group.refused("contract store @g @large.wasm")).contains("more than 800000 bytes");
+    assertThat(group.refused("contract store @g @large.wasm")).contains("more than 819200 bytes");
     assertThat(group.ok("contract quota @g 10MiB")).contains("Quota: 10.0 MiB");
     contractPaysAndMigrates(token);
   }
@@ -103,6 +104,46 @@ class ContractCommandsTest extends GroupTest {
     group.ok("ledger mirror @g @mirror --commands");
     assertThat(group.ok("ledger audit @mirror --trust @trust.yaml"))
         .contains("entries are reproduced");
+  }
+
+  @Test
+  void aGroupForRelease05KeepsVersion2AndStoreNamesMissingCapabilities() throws IOException {
+    start("--replicas 1 --rules 3");
+    group.ok("contract deployers @g --add client");
+    assertThat(group.json("contract limits @g").path("call_gas").asLong()).isEqualTo(5_000_000);
+    Files.write(group.path("long.wasm"), exporting("n".repeat(300)));
+    assertThat(group.refused("contract store @g @long.wasm")).contains("view upgrade-service");
+    group.ok("view upgrade-service @g");
+    assertThat(group.run("contract store @g @long.wasm").err()).isEmpty();
+    Files.write(group.path("needs.wasm"), exporting("requires_iterator", "requires_stargate"));
+    assertThat(group.run("contract store @g @needs.wasm").err())
+        .contains("WARNING", "stargate")
+        .doesNotContain("iterator");
+    assertThat(group.json("contract limits @g").path("call_gas").asLong()).isEqualTo(25_000_000);
+  }
+
+  /** The smallest contract, with further names for its first function. */
+  private static byte[] exporting(String... names) {
+    List<String> all =
+        new ArrayList<>(List.of("interface_version_8", "allocate", "deallocate", "instantiate"));
+    all.addAll(List.of(names));
+    StringBuilder exports = new StringBuilder("%02x".formatted(all.size()));
+    for (int i = 0; i < all.size(); i++) {
+      exports
+          .append(sized(HexFormat.of().formatHex(all.get(i).getBytes(StandardCharsets.UTF_8))))
+          .append("00%02x".formatted(i < 4 ? i : 0));
+    }
+    return HexFormat.of()
+        .parseHex(
+            "0061736d01000000"
+                + ("01" + sized("0460000060017f017f60017f0060037f7f7f017f"))
+                + "030504000102030503010001"
+                + ("07" + sized(exports.toString()))
+                + ("0a" + sized("04" + "0300000b".repeat(4))));
+  }
+
+  private static String sized(String hex) {
+    return "%02x%02x%s".formatted(hex.length() / 2 & 0x7f | 0x80, hex.length() / 2 >> 7, hex);
   }
 
   private ServiceProxy newClient(String name) throws IOException {

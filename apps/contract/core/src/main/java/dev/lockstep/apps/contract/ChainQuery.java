@@ -60,7 +60,7 @@ final class ChainQuery {
     } else if (kind.equals("raw") && Program.isAddress(address)) {
       return ok(
           Objects.requireNonNullElse(
-              registry.store().get(Keys.join(Keys.storage(address), argument)), new byte[0]));
+              new ContractStorage(registry.store(), address, false).get(argument), new byte[0]));
     } else if (!registry.isContract(address)) {
       return error("no_such_contract", Fields.object().put("addr", address));
     }

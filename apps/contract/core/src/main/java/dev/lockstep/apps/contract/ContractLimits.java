@@ -45,7 +45,10 @@ public record ContractLimits(
     }
   }
 
-  /** Those of a group with these parameters, until its managers set others. */
+  /** Enough for a swap through a concentrated pool, which takes up to 18 million. */
+  private static final long SWAP_GAS = 25_000_000;
+
+  /** Those of a group with these parameters in version 2, until its managers set others. */
   public static ContractLimits first(Map<String, String> parameters) {
     ContractParameters given = ContractParameters.of(parameters);
     return new ContractLimits(
@@ -58,6 +61,11 @@ public record ContractLimits(
             .parse(parameters.getOrDefault(CODE_PARAMETER, "4MiB"))
             .orElseThrow(
                 () -> new IllegalArgumentException(CODE_PARAMETER + " must be a size like 4MiB")));
+  }
+
+  /** Version 3 starts with more gas for a call and for a query. */
+  ContractLimits withGasForASwap() {
+    return new ContractLimits(serial, SWAP_GAS, SWAP_GAS, clientGas, storageBytes, codeBytes);
   }
 
   /**

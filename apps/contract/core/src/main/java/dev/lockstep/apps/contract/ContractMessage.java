@@ -60,13 +60,13 @@ public record ContractMessage(
         .text(label);
   }
 
-  static ContractMessage read(ByteReader in) throws RefusedException {
+  static ContractMessage read(ByteReader in, int mostBytes) throws RefusedException {
     int name = ContractService.MAX_NAME_BYTES;
     return new ContractMessage(
         in.constant(Kind.values()),
         in.string(name),
         in.string(name),
-        new Bytes(in.bytes(ContractService.MAX_MESSAGE_BYTES)),
+        new Bytes(in.bytes(mostBytes)),
         in.string(name),
         in.string(MAX_LABEL_BYTES));
   }

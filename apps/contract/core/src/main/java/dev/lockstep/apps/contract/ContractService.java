@@ -8,8 +8,8 @@ import dev.lockstep.api.SortedStore;
 import dev.lockstep.api.VersionedService;
 import dev.lockstep.apps.contract.wasm.Gas;
 import dev.lockstep.apps.contract.wasm.InvalidModuleException;
-import dev.lockstep.apps.contract.wasm.LocalsLimit;
 import dev.lockstep.apps.contract.wasm.Program;
+import dev.lockstep.apps.contract.wasm.Rules;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
@@ -31,10 +31,15 @@ public final class ContractService extends StoredQuotaService
    * Version 2 adds calls between contracts, numbers for code, migration, and limits that the
    * managers set.
    */
-  public static final int VERSION = 2;
+  public static final int MESSAGES_VERSION = 2;
+
+  /** Version 3 has the limits of CosmWasm, and treats messages as wasmd does. */
+  public static final int VERSION = 3;
 
   /** The longest message for a contract. */
-  public static final int MAX_MESSAGE_BYTES = 256 << 10;
+  public static final int MAX_MESSAGE_BYTES = 1 << 20;
+
+  private static final int MAX_MESSAGE_BYTES_BEFORE_3 = 256 << 10;
 
   static final int MAX_NAME_BYTES = 64;
   private static final int MAX_APPROVAL_BYTES = 8 << 10;
@@ -46,7 +51,6 @@ public final class ContractService extends StoredQuotaService
   private final ContractParameters parameters;
   private final String chain;
   private final Programs programs;
-  private final GasBudgets budgets;
   private final Registry registry;
   private final ContractLimits firstLimits;
 
@@ -57,7 +61,6 @@ public final class ContractService extends StoredQuotaService
     parameters = ContractParameters.of(host.parameters());
     chain = "lockstep-" + HexFormat.of().formatHex(host.cluster(), 0, CHAIN_BYTES);
     programs = new Programs(store);
-    budgets = new GasBudgets(store);
     registry = new Registry(store, programs);
     firstLimits = ContractLimits.first(host.parameters());
   }
@@ -69,6 +72,9 @@ public final class ContractService extends StoredQuotaService
 
   @Override
   public void onUpgrade(int version) {
+    if (version != MESSAGES_VERSION) {
+      return;
+    }
     try {
       changeBeyondQuota(registry::numberAll);
     } catch (RefusedException e) {
@@ -85,7 +91,15 @@ public final class ContractService extends StoredQuotaService
   }
 
   private static boolean isFirstVersion(MessageContext context) {
-    return context.serviceVersion() < VERSION;
+    return context.serviceVersion() < MESSAGES_VERSION;
+  }
+
+  private static Rules rules(MessageContext context) {
+    return Rules.of(context.serviceVersion());
+  }
+
+  private static int messageBytes(MessageContext context) {
+    return rules(context).followsWasmd() ? MAX_MESSAGE_BYTES : MAX_MESSAGE_BYTES_BEFORE_3;
   }
 
   @Override
@@ -108,15 +122,15 @@ public final class ContractService extends StoredQuotaService
       }
       case SET_DEPLOYERS -> reply.flag(setDeployers(command));
       case SEND -> {
-        ContractMessage message = ContractMessage.read(command);
+        ContractMessage message = ContractMessage.read(command, messageBytes(context));
         long limit = command.i64();
         command.end();
         Result result = send(message, limit, context);
         result.writeTo(reply);
         reply.text(result.events()).text(result.data());
       }
-      case GET_LIMITS -> limits().writeTo(reply);
-      case SET_LIMITS -> reply.flag(setLimits(command));
+      case GET_LIMITS -> limits(context).writeTo(reply);
+      case SET_LIMITS -> reply.flag(setLimits(command, context));
       case CONTRACTS -> registry.writeContracts(command.string(MAX_NAME_BYTES), reply);
       case CODES -> registry.writeCodes(command.i64(), reply);
       case MODULE ->
@@ -157,16 +171,19 @@ public final class ContractService extends StoredQuotaService
     return true;
   }
 
-  private ContractLimits limits() throws RefusedException {
+  private ContractLimits limits(MessageContext context) throws RefusedException {
     byte[] stored = store.get(Keys.LIMITS);
-    return stored == null ? firstLimits : ContractLimits.read(new ByteReader(stored));
+    if (stored != null) {
+      return ContractLimits.read(new ByteReader(stored));
+    }
+    return rules(context).followsWasmd() ? firstLimits.withGasForASwap() : firstLimits;
   }
 
-  private boolean setLimits(ByteReader command) throws RefusedException {
+  private boolean setLimits(ByteReader command, MessageContext context) throws RefusedException {
     ContractLimits next = ContractLimits.read(command);
     byte[] approval = command.bytes(MAX_APPROVAL_BYTES);
     command.end();
-    if (next.serial() != limits().serial() + 1 || !isApproved(next.statement(), approval)) {
+    if (next.serial() != limits(context).serial() + 1 || !isApproved(next.statement(), approval)) {
       return false;
     }
     changeBeyondQuota(() -> store.put(Keys.LIMITS, next.writeTo(new ByteWriter()).toByteArray()));
@@ -174,7 +191,7 @@ public final class ContractService extends StoredQuotaService
   }
 
   private Result store(ByteReader command, MessageContext context) throws RefusedException {
-    byte[] code = command.bytes(Program.MAX_BYTES);
+    byte[] code = command.bytes(rules(context).moduleBytes());
     command.end();
     if (!deployers().clients().contains(context.client())) {
       return Result.failure(
@@ -182,14 +199,14 @@ public final class ContractService extends StoredQuotaService
     }
     boolean isFirst = isFirstVersion(context);
     long parsing = Gas.MAX + (isFirst ? 0 : (long) GAS_PER_PARSED_BYTE * code.length);
-    long mostBytes = limits().codeBytes();
+    long mostBytes = limits(context).codeBytes();
     return metered(
         context,
         new Gas(parsing),
         gas -> {
           gas.charge(parsing);
           try {
-            Program.of(code, isFirst ? LocalsLimit.FIRST_VERSION : LocalsLimit.SECOND_VERSION);
+            Program.of(code, rules(context));
           } catch (InvalidModuleException e) {
             return Result.failure(Result.Kind.INVALID_MODULE, String.valueOf(e.getMessage()));
           }
@@ -210,7 +227,7 @@ public final class ContractService extends StoredQuotaService
   private Result call(Operation operation, ByteReader command, MessageContext context)
       throws RefusedException {
     String name = command.string(MAX_NAME_BYTES);
-    byte[] message = command.bytes(MAX_MESSAGE_BYTES);
+    byte[] message = command.bytes(messageBytes(context));
     long limit = command.i64();
     command.end();
     if (!isFirstVersion(context)) {
@@ -255,7 +272,8 @@ public final class ContractService extends StoredQuotaService
     String sender = new ClientIdentity(context.client()).toString();
     MessageTree tree = new MessageTree(registry, entryPoints(context));
     Result result =
-        metered(context, gas(limit, limits().callGas()), gas -> tree.run(sender, message, gas));
+        metered(
+            context, gas(limit, limits(context).callGas()), gas -> tree.run(sender, message, gas));
     if (result.isOk() && store.length(Keys.caller(sender)) < 0) {
       changeBeyondQuota(() -> store.put(Keys.caller(sender), new byte[0]));
     }
@@ -265,7 +283,7 @@ public final class ContractService extends StoredQuotaService
   /** The gas is rounded up, so that replicas at different heights usually report the same. */
   private Result query(String address, byte[] message, long limit, MessageContext context)
       throws RefusedException {
-    Gas gas = gas(limit, limits().queryGas());
+    Gas gas = gas(limit, limits(context).queryGas());
     EntryPoints entries = entryPoints(context);
     Function<Gas, Result> work = same -> entries.query(address, message, gas);
     Result result = context.isOrdered() ? metered(context, gas, work) : work.apply(gas);
@@ -277,7 +295,7 @@ public final class ContractService extends StoredQuotaService
         registry,
         context,
         chain,
-        Math.min(limits().storageBytes(), quotaBytes().orElse(Long.MAX_VALUE) / 2));
+        Math.min(limits(context).storageBytes(), quotaBytes().orElse(Long.MAX_VALUE) / 2));
   }
 
   private static Gas gas(long wanted, long most) throws RefusedException {
@@ -290,7 +308,9 @@ public final class ContractService extends StoredQuotaService
   /** Runs the work if its client has gas left in this second, and counts what it uses. */
   private Result metered(MessageContext context, Gas gas, Function<Gas, Result> work)
       throws RefusedException {
-    long clientGas = isFirstVersion(context) ? parameters.clientGas() : limits().clientGas();
+    long clientGas = isFirstVersion(context) ? parameters.clientGas() : limits(context).clientGas();
+    GasBudgets budgets =
+        new GasBudgets(store, rules(context).followsWasmd() ? clientGas : Long.MAX_VALUE);
     if (budgets.used(context) >= clientGas) {
       return Result.failure(
           Result.Kind.THROTTLED, "this client has used its " + clientGas + " gas for this second");

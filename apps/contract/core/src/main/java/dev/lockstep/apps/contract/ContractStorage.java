@@ -3,20 +3,29 @@ package dev.lockstep.apps.contract;
 import dev.lockstep.api.SortedStore;
 import dev.lockstep.apps.contract.wasm.Storage;
 import dev.lockstep.apps.contract.wasm.Trap;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The part of the store that one contract sees, during one call. */
+/**
+ * The part of the store that one contract sees, during one call.
+ *
+ * <p>A contract's keys may be longer than the store's. Such a key is split into a head and a rest.
+ * The head and a zero byte form a link, which sorts where all keys with that head belong, and holds
+ * their number. Their rests are the keys of a space of their own, and may be split again.
+ */
 @NullMarked
 final class ContractStorage implements Storage {
   /** What an entry counts beside its key and value. */
   private static final int ENTRY_BYTES = 160;
 
+  /** The longest key that is not split, and the longest of versions 1 and 2. */
+  private static final int HEAD_BYTES = 8 << 10;
+
   private final SortedStore store;
   private final byte[] prefix;
-  private final byte[] end;
   private final boolean writable;
   private final EmptyRanges ranges;
   private long growth;
@@ -30,7 +39,6 @@ final class ContractStorage implements Storage {
     this.writable = writable;
     this.ranges = ranges;
     prefix = Keys.storage(address);
-    end = Keys.afterStorage(address);
   }
 
   /** By how many bytes the call has grown the contract's storage. */
@@ -40,7 +48,25 @@ final class ContractStorage implements Storage {
 
   @Override
   public byte @Nullable [] get(byte[] key) {
-    return store.get(Keys.join(prefix, key));
+    return get(prefix, key);
+  }
+
+  private byte @Nullable [] get(byte[] space, byte[] key) {
+    return key.length <= HEAD_BYTES
+        ? store.get(Keys.join(space, key))
+        : get(Keys.rests(link(space, key)), rest(key));
+  }
+
+  private static byte[] head(byte[] key) {
+    return Arrays.copyOf(key, HEAD_BYTES);
+  }
+
+  private static byte[] rest(byte[] key) {
+    return Arrays.copyOfRange(key, HEAD_BYTES, key.length);
+  }
+
+  private static byte[] link(byte[] space, byte[] key) {
+    return Keys.join(space, Arrays.copyOf(head(key), HEAD_BYTES + 1));
   }
 
   @Override
@@ -48,8 +74,30 @@ final class ContractStorage implements Storage {
     if (!writable) {
       throw new Trap("it wrote in a query");
     }
-    byte[] whole = Keys.join(prefix, key);
-    growth += cost(key, value) - cost(key, store.get(whole));
+    set(prefix, key, value);
+  }
+
+  /** Returns by how much the number of keys has changed. */
+  private int set(byte[] space, byte[] key, byte @Nullable [] value) {
+    if (key.length <= HEAD_BYTES) {
+      return write(Keys.join(space, key), key.length, value);
+    }
+    byte[] link = link(space, key);
+    int added = set(Keys.rests(link), rest(key), value);
+    if (added != 0) {
+      byte[] stored = store.get(link);
+      long count = added + (stored == null ? 0 : ByteBuffer.wrap(stored).getLong());
+      write(
+          link,
+          HEAD_BYTES,
+          count == 0 ? null : ByteBuffer.allocate(Long.BYTES).putLong(count).array());
+    }
+    return added;
+  }
+
+  private int write(byte[] whole, int keyBytes, byte @Nullable [] value) {
+    byte[] old = store.get(whole);
+    growth += cost(keyBytes, value) - cost(keyBytes, old);
     if (value == null) {
       if (store.delete(whole)) {
         ranges.deleted(whole);
@@ -58,23 +106,58 @@ final class ContractStorage implements Storage {
       store.put(whole, value);
       ranges.written(whole);
     }
+    return (value == null ? 0 : 1) - (old == null ? 0 : 1);
   }
 
-  private static long cost(byte[] key, byte @Nullable [] value) {
-    return value == null ? 0 : ENTRY_BYTES + key.length + value.length;
+  private static long cost(int keyBytes, byte @Nullable [] value) {
+    return value == null ? 0 : ENTRY_BYTES + keyBytes + value.length;
   }
 
   @Override
   public Map.@Nullable Entry<byte[], byte[]> first(
       byte @Nullable [] from, byte @Nullable [] to, boolean ascending) {
-    byte[] lower = from == null ? prefix : Keys.join(prefix, from);
-    byte[] upper = to == null ? end : Keys.join(prefix, to);
-    Map.Entry<byte[], byte[]> found =
-        ascending ? ranges.first(lower, upper) : ranges.last(lower, upper);
-    return found == null
-        ? null
-        : Map.entry(
-            Arrays.copyOfRange(found.getKey(), prefix.length, found.getKey().length),
-            found.getValue());
+    return first(prefix, from, to, ascending);
+  }
+
+  private Map.@Nullable Entry<byte[], byte[]> first(
+      byte[] space, byte @Nullable [] from, byte @Nullable [] to, boolean ascending) {
+    byte[] lower =
+        from == null
+            ? space
+            : from.length <= HEAD_BYTES ? Keys.join(space, from) : link(space, from);
+    // Two bytes of its rest decide whether a bound is above its link.
+    byte[] upper =
+        to == null
+            ? Keys.after(space)
+            : Keys.join(space, Arrays.copyOf(to, Math.min(to.length, HEAD_BYTES + 2)));
+    while (true) {
+      Map.Entry<byte[], byte[]> found =
+          ascending ? ranges.first(lower, upper) : ranges.last(lower, upper);
+      if (found == null) {
+        return null;
+      }
+      byte[] whole = found.getKey();
+      byte[] key = Arrays.copyOfRange(whole, space.length, whole.length);
+      if (key.length <= HEAD_BYTES) {
+        return Map.entry(key, found.getValue());
+      }
+      Map.Entry<byte[], byte[]> rest =
+          first(Keys.rests(whole), restUnder(key, from), restUnder(key, to), ascending);
+      // Only the link of a bound can have no key in the range.
+      if (rest != null) {
+        return Map.entry(Keys.join(head(key), rest.getKey()), rest.getValue());
+      } else if (ascending) {
+        lower = Arrays.copyOf(whole, whole.length + 1);
+      } else {
+        upper = whole;
+      }
+    }
+  }
+
+  /** A bound limits the rests under a link only if it has the same head. */
+  private static byte @Nullable [] restUnder(byte[] link, byte @Nullable [] bound) {
+    return bound != null && bound.length > HEAD_BYTES && Arrays.equals(head(link), head(bound))
+        ? rest(bound)
+        : null;
   }
 }

@@ -6,6 +6,7 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.apps.contract.wasm.Gas;
 import dev.lockstep.apps.contract.wasm.Program;
 import dev.lockstep.apps.contract.wasm.Querier;
+import dev.lockstep.apps.contract.wasm.Rules;
 import dev.lockstep.apps.contract.wasm.Storage;
 import dev.lockstep.apps.contract.wasm.Trap;
 import java.util.ArrayList;
@@ -20,8 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs the entry points of one call or query from version 2 on, and answers their queries. */
 @NullMarked
 final class EntryPoints {
-  /** Of messages, and of queries. */
-  static final int MAX_DEPTH = 10;
+  private static final int MAX_QUERY_DEPTH = 10;
 
   /** About as many deleted keys as a store holds before it drops them. */
   private static final int MAX_PASSED_KEYS = 50_000;
@@ -44,6 +44,10 @@ final class EntryPoints {
     ranges = new EmptyRanges(registry.store());
   }
 
+  Rules rules() {
+    return Rules.of(context.serviceVersion());
+  }
+
   String newAddress(CodeInfo code) {
     return ContractCall.address(
         ContractCall.origin(context, chain, code.hash()).i32(instantiated++));
@@ -62,7 +66,11 @@ final class EntryPoints {
 
   Program load(CodeInfo code, Gas gas) {
     gas.charge(Program.loadingGas(code.bytes()));
-    return registry.programs().get(code.hash());
+    Program program = registry.programs().get(code.hash());
+    if (rules().followsWasmd()) {
+      gas.charge(program.partsGas());
+    }
+    return program;
   }
 
   /**
@@ -112,8 +120,8 @@ final class EntryPoints {
   }
 
   private byte[] ask(ContractInfo contract, byte[] message, Gas gas, int depth, int pages) {
-    if (depth > MAX_DEPTH) {
-      throw new Trap("its queries are nested more than " + MAX_DEPTH + " deep");
+    if (depth > MAX_QUERY_DEPTH) {
+      throw new Trap("its queries are nested more than " + MAX_QUERY_DEPTH + " deep");
     }
     return run(
         contract,
@@ -152,7 +160,8 @@ final class EntryPoints {
                       accepted(Answers.read(answer, true));
                       return Fields.binary(Fields.parse(new String(answer, UTF_8)), "ok");
                     }));
-    return program.call(entry, all, metered(storage, contract.address(), gas), gas, querier, pages);
+    return program.call(
+        entry, all, metered(storage, contract.address(), gas), gas, querier, pages, rules());
   }
 
   /**

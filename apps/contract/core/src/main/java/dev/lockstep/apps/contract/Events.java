@@ -8,7 +8,7 @@ import dev.lockstep.apps.contract.wasm.Trap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /** The events of one call, in the forms that wasmd gives them. */
@@ -19,6 +19,11 @@ final class Events {
   private record Event(ObjectNode json, int bytesSoFar) {}
 
   private final List<Event> all = new ArrayList<>();
+  private boolean sorts;
+
+  Events(boolean sortsAll) {
+    sorts = sortsAll;
+  }
 
   int size() {
     return all.size();
@@ -34,13 +39,29 @@ final class Events {
     return array;
   }
 
-  /** The attributes are sorted by their keys. */
+  /** Runs a contract's message. wasmd sorts the attributes of all events that follow from it. */
+  <T> T sorting(Supplier<T> message) {
+    boolean before = sorts;
+    sorts = true;
+    try {
+      return message.get();
+    } finally {
+      sorts = before;
+    }
+  }
+
   void add(String type, String address, List<Map.Entry<String, String>> attributes) {
+    List<Map.Entry<String, String>> entries = new ArrayList<>(attributes);
+    // wasmd puts the address first, except in this event.
+    entries.add(
+        type.equals("migrate") ? entries.size() : 0, Map.entry("_contract_address", address));
+    if (sorts) {
+      entries.sort(Map.Entry.comparingByKey());
+    }
     ObjectNode event = Fields.object().put("type", type);
     ArrayNode list = event.putArray("attributes");
-    Stream.concat(Stream.of(Map.entry("_contract_address", address)), attributes.stream())
-        .sorted(Map.Entry.comparingByKey())
-        .forEach(each -> list.addObject().put("key", each.getKey()).put("value", each.getValue()));
+    entries.forEach(
+        each -> list.addObject().put("key", each.getKey()).put("value", each.getValue()));
     int bytes =
         Fields.bytes(event).length + (all.isEmpty() ? 0 : all.get(all.size() - 1).bytesSoFar);
     if (bytes > MAX_BYTES) {

@@ -50,8 +50,19 @@ final class Keys {
     return of("s" + address + "/");
   }
 
-  static byte[] afterStorage(String address) {
-    return of("s" + address + "0");
+  /**
+   * Precedes the rests of the long keys that have this link; see {@link ContractStorage}. Like
+   * {@link #storage}, it ends with a slash.
+   */
+  static byte[] rests(byte[] link) {
+    return of("u" + Programs.hash(link) + "/");
+  }
+
+  /** The first key beyond those with a prefix that ends with a slash. */
+  static byte[] after(byte[] prefix) {
+    byte[] after = prefix.clone();
+    after[after.length - 1] = '0';
+    return after;
   }
 
   /** Holds the hash. */

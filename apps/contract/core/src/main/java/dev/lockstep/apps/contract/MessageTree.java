@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.lockstep.apps.contract.wasm.Gas;
+import dev.lockstep.apps.contract.wasm.LargeStack;
 import dev.lockstep.apps.contract.wasm.Program;
+import dev.lockstep.apps.contract.wasm.Rules;
 import dev.lockstep.apps.contract.wasm.Trap;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,15 @@ final class MessageTree {
   /** What a contract's records count towards its storage. */
   private static final int CONTRACT_BYTES = 1024;
 
+  /** In wasmd, a unit of SDK gas is 140,000 of CosmWasm's, and a plain instruction costs 115. */
+  private static final int GAS_PER_SDK_GAS = 140_000 / 115;
+
+  /** So many levels fit the stack of any thread, the heap of any replica, and an error's text. */
+  private static final int SHALLOW = 10;
+
+  /** For a deeper response, which stays on the heap at up to 10 times its length. */
+  private static final int GAS_PER_DEEP_BYTE = 16;
+
   @SuppressWarnings("ArrayRecordComponent")
   private record Done(String address, String response, byte @Nullable [] data) {}
 
@@ -32,11 +43,14 @@ final class MessageTree {
 
   private final Registry registry;
   private final EntryPoints entries;
-  private final Events events = new Events();
+  private final Rules rules;
+  private final Events events;
 
   MessageTree(Registry registry, EntryPoints entries) {
     this.registry = registry;
     this.entries = entries;
+    rules = entries.rules();
+    events = new Events(!rules.followsWasmd());
   }
 
   Result run(String sender, ContractMessage message, Gas gas) {
@@ -56,8 +70,8 @@ final class MessageTree {
 
   private Done dispatch(String sender, ContractMessage message, Gas gas, int depth) {
     gas.charge(Gas.STORE_ACCESS);
-    if (depth > EntryPoints.MAX_DEPTH) {
-      throw new Trap("messages are nested more than " + EntryPoints.MAX_DEPTH + " deep");
+    if (depth > rules.messageDepth()) {
+      throw new Trap("messages are nested more than " + rules.messageDepth() + " deep");
     }
     Fields.require(message.admin().isEmpty() || Program.isAddress(message.admin()), "admin");
     Fields.require(
@@ -108,13 +122,19 @@ final class MessageTree {
     return contract;
   }
 
-  /** As in wasmd, the entry point is left out if both modules declare the same migrate version. */
+  /**
+   * As in wasmd, the entry point is left out if both modules declare the same migrate version. From
+   * version 3 on, its queries find the old code, and its messages the new.
+   */
   private Done migrate(ContractInfo before, ContractMessage message, Gas gas, int depth) {
-    ContractInfo after = registry.put(before.with(registry.code(message.code()), before.admin()));
+    ContractInfo after = before.with(registry.code(message.code()), before.admin());
+    if (!rules.followsWasmd()) {
+      registry.put(after);
+    }
     OptionalLong old = entries.load(before.code(), gas).migrateVersion();
     Program next = entries.load(after.code(), gas);
     if (old.isPresent() && old.equals(next.migrateVersion())) {
-      announce(after, "migrate");
+      announce(registry.put(after), "migrate");
       return new Done(after.address(), "{}", null);
     }
     List<byte[]> arguments = new ArrayList<>(List.of(message.json().array()));
@@ -127,7 +147,12 @@ final class MessageTree {
                       "old_migrate_version",
                       old.isPresent() ? Long.valueOf(old.getAsLong()) : null)));
     }
-    return enter(after, "migrate", arguments, gas, depth);
+    String text = entries.call(after, "migrate", arguments, gas);
+    if (rules.followsWasmd()) {
+      // The entry point has changed the size of the storage.
+      registry.put(registry.contract(after.address()).with(after.code(), after.admin()));
+    }
+    return follow(after, "migrate", text, gas, depth);
   }
 
   private void announce(ContractInfo contract, String entry) {
@@ -140,9 +165,19 @@ final class MessageTree {
 
   private Done enter(
       ContractInfo contract, String entry, List<byte[]> arguments, Gas gas, int depth) {
-    String text = entries.call(contract, entry, arguments, gas);
-    gas.charge(text.length());
+    return follow(contract, entry, entries.call(contract, entry, arguments, gas), gas, depth);
+  }
+
+  /** Takes the response of an entry point, and runs its messages. */
+  private Done follow(ContractInfo contract, String entry, String text, Gas gas, int depth) {
+    gas.charge((long) text.length() * (depth > SHALLOW ? GAS_PER_DEEP_BYTE : 1));
     Response response = read(contract, entry, text);
+    return depth == SHALLOW
+        ? LargeStack.run(() -> sendAll(contract, text, response, gas, depth))
+        : sendAll(contract, text, response, gas, depth);
+  }
+
+  private Done sendAll(ContractInfo contract, String text, Response response, Gas gas, int depth) {
     byte[] data = response.data;
     for (int i = 0; i < response.messages.size(); i++) {
       byte[] replaced = send(contract.address(), i, response.messages.get(i).get(), gas, depth + 1);
@@ -181,11 +216,15 @@ final class MessageTree {
 
   /** Returns the data of the sender's reply, if it has one. */
   private byte @Nullable [] send(String sender, int index, SubMessage message, Gas gas, int depth) {
-    Gas part = new Gas(Math.min(message.gasLimit(), gas.left()));
+    int unit = rules.followsWasmd() ? GAS_PER_SDK_GAS : 1;
+    Gas part =
+        new Gas(message.gasLimit() > gas.left() / unit ? gas.left() : message.gasLimit() * unit);
     int firstEvent = events.size();
     ObjectNode result;
     try {
-      Done done = entries.layer(() -> dispatch(sender, message.message().get(), part, depth));
+      Done done =
+          events.sorting(
+              () -> entries.layer(() -> dispatch(sender, message.message().get(), part, depth)));
       if (!message.wantsReply(true)) {
         return null;
       }
@@ -193,8 +232,9 @@ final class MessageTree {
     } catch (Failure e) {
       events.dropFrom(firstEvent);
       // A reply at the limit could send the next message, and so go deeper without end.
-      if (!message.wantsReply(false) || depth > EntryPoints.MAX_DEPTH) {
-        throw e.ofMessage(index, sender);
+      if (!message.wantsReply(false) || depth > rules.messageDepth()) {
+        // More senders would push the cause out of the text.
+        throw rules.followsWasmd() && depth > SHALLOW ? e : e.ofMessage(index, sender);
       }
       result = Fields.object().put("error", e.shortText());
     } finally {
@@ -204,7 +244,7 @@ final class MessageTree {
     return enter(
             registry.contract(sender),
             "reply",
-            List.of(message.reply(part.used(), result)),
+            List.of(message.reply((part.used() + unit - 1) / unit, result)),
             gas,
             depth)
         .data;

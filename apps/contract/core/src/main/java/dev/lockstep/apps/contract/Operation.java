@@ -40,7 +40,7 @@ enum Operation {
   static final int FORMAT = 0x61;
 
   boolean isIn(int serviceVersion) {
-    return compareTo(SEND) < 0 || serviceVersion >= ContractService.VERSION;
+    return compareTo(SEND) < 0 || serviceVersion >= ContractService.MESSAGES_VERSION;
   }
 
   /** Whether it may make the state larger. */

@@ -2,7 +2,6 @@ package dev.lockstep.apps.contract;
 
 import dev.lockstep.api.SortedStore;
 import dev.lockstep.apps.contract.wasm.InvalidModuleException;
-import dev.lockstep.apps.contract.wasm.LocalsLimit;
 import dev.lockstep.apps.contract.wasm.Program;
 import dev.lockstep.apps.contract.wasm.Trap;
 import dev.lockstep.protocol.bytes.Digest;
@@ -84,7 +83,7 @@ final class Programs {
       throw new Trap("its code is damaged");
     }
     try {
-      return new Parsed(Program.of(code, LocalsLimit.STORED), code.length);
+      return new Parsed(Program.ofStored(code), code.length);
     } catch (InvalidModuleException e) {
       throw new Trap("its code is damaged");
     }

@@ -34,9 +34,10 @@ final class DirectContracts {
     as(DEPLOYER).setDeployers(Deployers.NONE.next(List.of(DEPLOYER)), new byte[1]);
   }
 
-  void upgrade() {
-    version = ContractService.VERSION;
-    service.onUpgrade(version);
+  void upgradeTo(int next) {
+    while (version < next) {
+      service.onUpgrade(++version);
+    }
   }
 
   static byte[] module(String name) {
@@ -65,7 +66,7 @@ final class DirectContracts {
     host.store()
         .scan(
             Keys.storage(address),
-            Keys.afterStorage(address),
+            Keys.after(Keys.storage(address)),
             (key, value) ->
                 entries.add(
                     new String(key, UTF_8).substring(prefix) + "=" + new String(value, UTF_8)));

@@ -5,17 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Base64;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Version 2 of the service, with the contract that does what its message says. JSON here has single
- * quotes.
+ * Calls between contracts, with the contract that does what its message says. A test runs version 2
+ * of the service until it upgrades. JSON here has single quotes.
  */
 class MessagesTest {
   private static final String NOTHING = "{'ok':{}}";
@@ -30,7 +32,8 @@ class MessagesTest {
   @BeforeEach
   void upgrade() {
     assertThat(client.limits()).isEmpty();
-    group.upgrade();
+    group.microsPerCommand = 10_000_000;
+    group.upgradeTo(2);
     client.store(DirectContracts.module("relay"));
     one = relay();
     other = relay();
@@ -199,6 +202,83 @@ class MessagesTest {
     assertThat(execute(one, sending(endless.replace("'id'", "'gas_limit':50000,'id'"))).isOk())
         .isTrue();
     assertThat(stored(one, "r")).contains("'gas_used':50000", "out of gas");
+  }
+
+  @Test
+  void gasLimitIsInSdkGasFromVersion3() {
+    group.upgradeTo(3);
+    String endless = sub("error", wasm("execute", group.deploy("hostile", "{}"), "'a'"));
+    Result capped = execute(one, sending(endless.replace("'id'", "'gas_limit':1000,'id'")));
+    assertThat(capped.gas()).isBetween(1_217_000L, 1_500_000L);
+    assertThat(stored(one, "r")).contains("'gas_used':1000,", "out of gas");
+    String most = endless.replace("'id'", "'gas_limit':18446744073709551615,'id'");
+    assertThat(client.send(ContractMessage.execute(one, json(sending(most))), 500_000).kind())
+        .isEqualTo(Result.Kind.OUT_OF_GAS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2,3", "3,2"})
+  void migrateSeesTheOldCodeFromVersion3(int version, int seen) {
+    group.upgradeTo(version);
+    client.store(Modules.askingInMigrate());
+    String info = wasm("contract_info", one, "");
+    assertThat(client.send(ContractMessage.migrate(one, "3", json(info)), 0).isOk()).isTrue();
+    String answer = stored(one, json(info)).split("'")[5];
+    assertThat(new String(Base64.getDecoder().decode(answer), UTF_8))
+        .contains("\"code_id\":" + seen);
+    ContractInfo after = client.contract(one).orElseThrow();
+    assertThat(after.code().id()).isEqualTo(3);
+    assertThat(after.storageBytes())
+        .isGreaterThan(client.contract(other).orElseThrow().storageBytes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2,amount amount to to", "3,to amount to amount"})
+  void onlyMessagesOfContractsHaveSortedAttributesFromVersion3(int version, String order) {
+    group.upgradeTo(version);
+    String attributes =
+        "'attributes':[{'key':'to'},{'key':'amount'},{'key':'to'},{'key':'amount'}]";
+    script(one, "{'ok':{" + attributes + "}}");
+    String message = sub("success", wasm("execute", other, "{'ok':{" + attributes + "}}"));
+    Result result = execute(one, "{'ok':{" + attributes + ",'messages':[" + message + "]}}");
+    assertThat(String.join(" ", keys(result)).replace("_contract_address", "|"))
+        .isEqualTo("| | %s | | amount amount to to | | %s".formatted(order, order));
+    assertThat(keys(client.send(ContractMessage.migrate(one, "2", "{}"), 0)).get(0))
+        .isEqualTo(version == 2 ? "_contract_address" : "code_id");
+  }
+
+  private static List<String> keys(Result result) {
+    return Fields.parse(result.events()).findValuesAsText("key");
+  }
+
+  /** The stack of the executing thread must not decide a result. */
+  @Test
+  void messagesAndRepliesGo100DeepFromVersion3() throws Exception {
+    group.upgradeTo(3);
+    script(one, sending(sub("never", wasm("execute", one, "{}"))));
+    FutureTask<Result> nested = new FutureTask<>(() -> execute(one, "{}"));
+    new Thread(null, nested, "small stack", 1).start();
+    assertThat(nested.get().text()).contains("nested more than 100 deep");
+    script(
+        one,
+        sending(
+            sub(
+                "success",
+                wasm("update_admin", one, "").replace("'msg'", "'admin':'" + one + "','msg'"))));
+    client.send(ContractMessage.setAdmin(one, one), 0);
+    Result chain = execute(one, "{}");
+    assertThat(chain.text()).contains("nested more than 100 deep");
+    assertThat(chain.gas()).isBetween(100 * 100_000L, 100 * 125_000L);
+  }
+
+  /** Each response stays on the heap while its messages run. */
+  @Test
+  void gasEndsDeepMessagesWithLongResponsesEarly() {
+    group.upgradeTo(3);
+    script(
+        one,
+        sending(sub("never", wasm("execute", one, "{}"))).replace("[", "[" + " ".repeat(15_000)));
+    assertThat(execute(one, "{}").kind()).isEqualTo(Result.Kind.OUT_OF_GAS);
   }
 
   @Test

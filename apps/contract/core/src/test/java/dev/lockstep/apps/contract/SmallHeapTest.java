@@ -66,7 +66,7 @@ class SmallHeapTest {
   /** As a tree, each response takes about 50 times its length. */
   private static void nest(byte[] relay) {
     DirectContracts contracts = new DirectContracts(Map.of());
-    contracts.upgrade();
+    contracts.upgradeTo(ContractService.VERSION);
     ContractClient client = contracts.as(DirectContracts.DEPLOYER);
     String code = client.store(relay).name();
     String bulk = "[" + ("[".repeat(50) + "]".repeat(50) + ",").repeat(1_200) + "0]";

@@ -25,8 +25,10 @@ final class CodeCheck {
   private int functions;
   private int allLocals;
   private final LocalsLimit limit;
+  private final Rules rules;
 
-  CodeCheck(LocalsLimit limit) {
+  CodeCheck(Rules rules, LocalsLimit limit) {
+    this.rules = rules;
     this.limit = limit;
   }
 
@@ -60,7 +62,7 @@ final class CodeCheck {
           parserSteps += hasLoop ? blocks : blocks + functions;
           hasLoop = true;
         }
-        if (++depth > MAX_NESTING) {
+        if (++depth > rules.orModuleSize(MAX_NESTING)) {
           throw in.refuse("its blocks are nested more than %d deep", MAX_NESTING);
         }
       } else if (opcode == END) {
@@ -80,7 +82,9 @@ final class CodeCheck {
       case 0x00, 0x01, 0x05, 0x0f, 0x1a, 0x1b -> {} // unreachable, nop, else, return, drop, select
       case 0x0c, 0x0d -> label(depth, in); // br, br_if
       case 0x0e -> { // br_table
-        for (int left = in.count(MAX_LABELS, "labels in a br_table"); left >= 0; left--) {
+        for (int left = in.count(rules.orModuleSize(MAX_LABELS), "labels in a br_table");
+            left >= 0;
+            left--) {
           label(depth, in);
         }
       }

@@ -14,6 +14,15 @@ public final class Gas {
   /** A call of a function; each parameter and local adds 1. */
   static final int FUNCTION = 10;
 
+  /**
+   * From version 3 on: a call of a function below the first 256 nested ones. A trap there has more
+   * to unwind.
+   */
+  static final int DEEP_FUNCTION = 200;
+
+  /** From version 3 on: a type, global, export or segment, at each entry point. */
+  static final int MODULE_PART = 10;
+
   static final int PAGE = 1_000;
   static final int HOST_FUNCTION = 50;
   public static final int STORE_ACCESS = 1_000;

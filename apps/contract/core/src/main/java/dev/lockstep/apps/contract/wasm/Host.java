@@ -46,7 +46,6 @@ final class Host {
           Map.entry("bls12_381_hash_to_g1", "iiii:i"),
           Map.entry("bls12_381_hash_to_g2", "iiii:i"));
 
-  private static final int MAX_KEY_BYTES = 8 << 10;
   private static final int MAX_VALUE_BYTES = 128 << 10;
   private static final int MAX_ADDRESS_BYTES = 256;
   private static final int MAX_MESSAGE_BYTES = 1 << 10;
@@ -58,6 +57,7 @@ final class Host {
   private final Storage storage;
   private final Querier querier;
   private final Gas gas;
+  private final Rules rules;
   private final List<Cursor> cursors = new ArrayList<>();
 
   /** The range that an iterator has not returned yet. */
@@ -69,7 +69,8 @@ final class Host {
     }
   }
 
-  Host(Storage storage, Querier querier, Gas gas) {
+  Host(Storage storage, Querier querier, Gas gas, Rules rules) {
+    this.rules = rules;
     this.querier = querier;
     this.storage = storage;
     this.gas = gas;
@@ -101,13 +102,18 @@ final class Host {
           regions.allocate(
               querier.ask(
                   () -> regions.read(arguments[0], MAX_VALUE_BYTES, "a query"),
-                  instance.memory().pages()));
+                  heldPages(instance)));
       default -> throw new Trap("it called " + function + ", which is not available");
     };
   }
 
-  private static byte[] key(Regions regions, long pointer) {
-    return regions.read(pointer, MAX_KEY_BYTES, "a key");
+  private int heldPages(Instance instance) {
+    return instance.memory().pages()
+        + (rules.followsWasmd() ? ((MeteredMachine) instance.getMachine()).stackPages() : 0);
+  }
+
+  private byte[] key(Regions regions, long pointer) {
+    return regions.read(pointer, rules.keyBytes(), "a key");
   }
 
   private long set(byte[] key, byte @Nullable [] value) {
@@ -136,6 +142,9 @@ final class Host {
       throw new Trap("it used an iterator that it does not have");
     }
     Cursor cursor = cursors.get(iterator - 1);
+    if (rules.followsWasmd()) {
+      gas.charge(length(cursor.from) + length(cursor.to));
+    }
     Map.Entry<byte[], byte[]> entry = storage.first(cursor.from, cursor.to, cursor.ascending);
     if (entry == null) {
       return function.equals("db_next") ? regions.allocate(new byte[2 * Integer.BYTES]) : 0;
@@ -144,6 +153,9 @@ final class Host {
     byte[] value = entry.getValue();
     cursors.set(iterator - 1, cursor.after(key));
     gas.charge((key.length + value.length) / Gas.BULK_BYTES);
+    if (rules.followsWasmd()) {
+      gas.charge(key.length); // the cursor keeps it on the heap
+    }
     return regions.allocate(
         switch (function) {
           case "db_next_key" -> key;
@@ -157,6 +169,10 @@ final class Host {
                   .putInt(value.length)
                   .array();
         });
+  }
+
+  private static long length(byte @Nullable [] bound) {
+    return bound == null ? 0 : bound.length;
   }
 
   /** The canonical form of an address is its text. Returns 0, or the region of an error. */

@@ -12,8 +12,8 @@ import org.jspecify.annotations.NullMarked;
  * -Xss} says. Nothing interrupts that thread, because the interpreter would make a result of it.
  */
 @NullMarked
-final class LargeStack {
-  private static final long BYTES = 32L << 20;
+public final class LargeStack {
+  private static final long BYTES = 128L << 20;
 
   private static final Executor THREADS =
       Executors.newCachedThreadPool(
@@ -26,7 +26,7 @@ final class LargeStack {
   private LargeStack() {}
 
   /** Waits for the task, and throws what it throws. */
-  static <T> T run(Supplier<T> task) {
+  public static <T> T run(Supplier<T> task) {
     try {
       return CompletableFuture.supplyAsync(task, THREADS).join();
     } catch (CompletionException e) {

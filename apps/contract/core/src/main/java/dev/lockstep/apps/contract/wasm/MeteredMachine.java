@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import run.endive.runtime.Instance;
 import run.endive.runtime.InterpreterMachine;
 import run.endive.runtime.MStack;
+import run.endive.runtime.Memory;
 import run.endive.runtime.StackFrame;
 import run.endive.wasm.types.AnnotatedInstruction;
 import run.endive.wasm.types.FunctionBody;
@@ -18,6 +19,17 @@ import run.endive.wasm.types.OpCode;
 final class MeteredMachine extends InterpreterMachine {
   private static final int MAX_FRAMES = 256;
   private static final int MAX_STACK_VALUES = 1 << 16;
+
+  /**
+   * Replaces both limits from version 3 on. It counts values, locals and open blocks. CosmWasm's
+   * stack of 1 MiB holds half as many numbers.
+   */
+  private static final int MAX_SLOTS = 1 << 18;
+
+  private static final int SLOTS_PER_FRAME = 16;
+
+  /** The most heap that the interpreter takes for a slot. */
+  private static final int SLOT_BYTES = 32;
 
   /** What an instruction needs beyond its 1 gas, by the ordinal of its opcode. */
   private static final Kind[] KINDS = new Kind[OpCode.values().length];
@@ -45,10 +57,21 @@ final class MeteredMachine extends InterpreterMachine {
   }
 
   private final Gas gas;
+  private final Rules rules;
+  private final int[] blockDepths;
+  private int slots;
 
-  MeteredMachine(Instance instance, Gas gas) {
+  /** The depths are those of the deepest block in each function that is not imported. */
+  MeteredMachine(Instance instance, Gas gas, Rules rules, int[] blockDepths) {
     super(instance);
     this.gas = gas;
+    this.rules = rules;
+    this.blockDepths = blockDepths;
+  }
+
+  /** What the running functions hold, in pages of memory. */
+  int stackPages() {
+    return (slots + stack().size()) * SLOT_BYTES / Memory.PAGE_SIZE;
   }
 
   /** Called before each instruction. */
@@ -90,15 +113,28 @@ final class MeteredMachine extends InterpreterMachine {
       Object @Nullable [] references,
       @Nullable FunctionType expected,
       boolean popResults) {
-    if (frames.size() >= MAX_FRAMES || stack.size() > MAX_STACK_VALUES) {
-      throw new Trap("its calls are nested too deeply");
-    }
     FunctionBody body = instance.function(function);
+    int own = SLOTS_PER_FRAME + arguments.length;
+    if (body != null) {
+      own += body.localTypes().size() + blockDepths[function - instance.imports().functionCount()];
+    }
+    boolean isDeep = frames.size() >= MAX_FRAMES;
+    if (rules.followsWasmd()
+        ? slots + own + stack.size() > MAX_SLOTS
+        : isDeep || stack.size() > MAX_STACK_VALUES) {
+      throw new Trap("its calls are nested too deeply");
+    } else if (isDeep) {
+      gas.charge(Gas.DEEP_FUNCTION);
+    }
     gas.charge(
         body == null
             ? Gas.HOST_FUNCTION
             : Gas.FUNCTION + arguments.length + body.localTypes().size());
-    return super.call(
-        stack, instance, frames, function, arguments, references, expected, popResults);
+    // A trap ends the instance, so it need not give the slots back.
+    slots += own;
+    long[] results =
+        super.call(stack, instance, frames, function, arguments, references, expected, popResults);
+    slots -= own;
+    return results;
   }
 }

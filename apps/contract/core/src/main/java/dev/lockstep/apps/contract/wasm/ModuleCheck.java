@@ -25,10 +25,11 @@ final class ModuleCheck {
   private static final int MAX_FUNCTIONS = 20_000;
   private static final int MAX_TABLE_ENTRIES = 2_500;
   private static final int MAX_PARAMETERS = 100;
+  private static final int MAX_NAME_BYTES = 256;
   private static final Pattern MIGRATE_VERSION =
       Pattern.compile("\\x12cw_migrate_version([0-9]{1,18})");
 
-  /** Of types, imports, globals, exports and segments. */
+  /** Of imports, and before version 3 also of types, globals, exports and segments. */
   private static final int MAX_OF_A_KIND = 1_000;
 
   /** The sections that may follow each other; 12 is the count of data segments. */
@@ -48,19 +49,26 @@ final class ModuleCheck {
   private final Map<String, String> exported = new HashMap<>();
   private boolean hasMemory;
 
+  private final Rules rules;
   private final LocalsLimit locals;
+  private final int mostOfAKind;
+  private final int mostNameBytes;
 
-  private ModuleCheck(LocalsLimit locals) {
+  private ModuleCheck(Rules rules, LocalsLimit locals) {
+    this.rules = rules;
+    mostOfAKind = rules.orModuleSize(MAX_OF_A_KIND);
+    mostNameBytes = rules.orModuleSize(MAX_NAME_BYTES);
     this.locals = locals;
   }
 
   /** Returns the module without its custom sections, which hold only names and the like. */
-  static byte[] checked(byte[] code, LocalsLimit locals) throws InvalidModuleException {
+  static byte[] checked(byte[] code, Rules rules, LocalsLimit locals)
+      throws InvalidModuleException {
     if (code.length < HEADER.length
         || !Arrays.equals(code, 0, HEADER.length, HEADER, 0, HEADER.length)) {
       throw new InvalidModuleException("it does not begin as a binary WebAssembly module does");
     }
-    ModuleCheck check = new ModuleCheck(locals);
+    ModuleCheck check = new ModuleCheck(rules, locals);
     ByteArrayOutputStream kept = new ByteArrayOutputStream(code.length);
     kept.writeBytes(HEADER);
     ModuleInput in = new ModuleInput(code, HEADER.length, code.length);
@@ -117,19 +125,19 @@ final class ModuleCheck {
 
   private void section(int id, ModuleInput in) throws InvalidModuleException {
     switch (id) {
-      case 1 -> each(in, MAX_OF_A_KIND, "types", this::type);
+      case 1 -> each(in, mostOfAKind, "types", this::type);
       case 2 -> each(in, MAX_OF_A_KIND, "imports", this::imported);
       case 3 -> each(in, MAX_FUNCTIONS, "functions", entry -> functions.add(at(types, entry)));
       case 4 -> each(in, 1, "tables", ModuleCheck::table);
       case 5 -> each(in, 1, "memories", this::memory);
-      case 6 -> each(in, MAX_OF_A_KIND, "globals", ModuleCheck::global);
-      case 7 -> each(in, MAX_OF_A_KIND, "exports", this::export);
+      case 6 -> each(in, mostOfAKind, "globals", ModuleCheck::global);
+      case 7 -> each(in, mostOfAKind, "exports", this::export);
       case 9 -> elements(in);
       case 10 -> {
-        CodeCheck code = new CodeCheck(locals);
+        CodeCheck code = new CodeCheck(rules, locals);
         each(in, MAX_FUNCTIONS, "functions", entry -> code.function(entry.part()));
       }
-      case 11 -> each(in, MAX_OF_A_KIND, "data segments", ModuleCheck::data);
+      case 11 -> each(in, mostOfAKind, "data segments", ModuleCheck::data);
       default -> in.u32(); // the start function, or the count of data segments
     }
   }
@@ -154,8 +162,8 @@ final class ModuleCheck {
   }
 
   private void imported(ModuleInput in) throws InvalidModuleException {
-    String module = in.name();
-    String name = in.name();
+    String module = in.name(MAX_NAME_BYTES);
+    String name = in.name(MAX_NAME_BYTES);
     if (!module.equals(Host.MODULE) || !Host.SIGNATURES.containsKey(name) || in.u8() != 0) {
       throw in.refuse("it imports %s.%s, which CosmWasm does not have", module, name);
     }
@@ -197,7 +205,7 @@ final class ModuleCheck {
   }
 
   private void export(ModuleInput in) throws InvalidModuleException {
-    String name = in.name();
+    String name = in.name(mostNameBytes);
     if (in.u8() == 0) {
       exported.put(name, at(functions, in));
     } else {
@@ -206,9 +214,9 @@ final class ModuleCheck {
     }
   }
 
-  private static void elements(ModuleInput in) throws InvalidModuleException {
+  private void elements(ModuleInput in) throws InvalidModuleException {
     int entries = 0;
-    for (int left = in.count(MAX_OF_A_KIND, "element segments"); left > 0; left--) {
+    for (int left = in.count(mostOfAKind, "element segments"); left > 0; left--) {
       activeSegment(in);
       for (int each = in.count(MAX_TABLE_ENTRIES, "table entries"); each > 0; each--) {
         in.u32();

@@ -9,8 +9,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ModuleInput {
-  private static final int MAX_NAME_BYTES = 256;
-
   private final byte[] bytes;
   private final int end;
   private int position;
@@ -98,8 +96,8 @@ final class ModuleInput {
   }
 
   /** A name, with a question mark for each byte that is not printable ASCII. */
-  String name() throws InvalidModuleException {
-    int length = count(MAX_NAME_BYTES, "bytes in a name");
+  String name(int mostBytes) throws InvalidModuleException {
+    int length = count(mostBytes, "bytes in a name");
     skip(length);
     return new String(bytes, position - length, length, StandardCharsets.ISO_8859_1)
         .replaceAll("[^ -~]", "?");

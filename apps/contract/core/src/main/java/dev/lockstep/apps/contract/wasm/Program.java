@@ -1,5 +1,6 @@
 package dev.lockstep.apps.contract.wasm;
 
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
@@ -13,6 +14,7 @@ import run.endive.runtime.ImportValues;
 import run.endive.runtime.Instance;
 import run.endive.wasm.Parser;
 import run.endive.wasm.WasmModule;
+import run.endive.wasm.types.AnnotatedInstruction;
 import run.endive.wasm.types.Export;
 import run.endive.wasm.types.ExternalType;
 import run.endive.wasm.types.FunctionImport;
@@ -23,8 +25,8 @@ import run.endive.wasm.types.ValType;
 /** A checked module. Each call gets a new instance, so nothing survives it but the storage. */
 @NullMarked
 public final class Program {
-  /** The largest module. */
-  public static final int MAX_BYTES = 800_000;
+  /** The largest module of the newest {@link Rules}. */
+  public static final int MAX_BYTES = 800 << 10;
 
   /** The longest result of a call. */
   public static final int MAX_RESULT_BYTES = 256 << 10;
@@ -32,7 +34,10 @@ public final class Program {
   /** The memory of a contract, together with that of the contracts which wait for its answer. */
   public static final int MAX_PAGES = ModuleCheck.MAX_PAGES;
 
+  private static final String REQUIRES = "requires_";
+
   private final WasmModule module;
+  private final int[] blockDepths;
   private final Set<String> exports;
   private final MemoryLimits memory;
 
@@ -41,6 +46,15 @@ public final class Program {
   private Program(WasmModule module, OptionalLong migrateVersion) {
     this.migrateVersion = migrateVersion;
     this.module = module;
+    blockDepths =
+        Arrays.stream(module.codeSection().functionBodies())
+            .mapToInt(
+                body ->
+                    body.instructions().stream()
+                        .mapToInt(AnnotatedInstruction::depth)
+                        .max()
+                        .orElse(0))
+            .toArray();
     exports =
         IntStream.range(0, module.exportSection().exportCount())
             .mapToObj(index -> module.exportSection().getExport(index).name())
@@ -53,15 +67,30 @@ public final class Program {
 
   /** Checks and parses a module, without running any of it. */
   public static Program of(byte[] code) throws InvalidModuleException {
-    return of(code, LocalsLimit.FIRST_VERSION);
+    return of(code, Rules.FIRST);
   }
 
   /** The same with another limit. */
   public static Program of(byte[] code, LocalsLimit locals) throws InvalidModuleException {
-    if (code.length > MAX_BYTES) {
-      throw new InvalidModuleException("it has more than " + MAX_BYTES + " bytes");
+    return of(code, Rules.SECOND, locals);
+  }
+
+  /** The same under other rules. */
+  public static Program of(byte[] code, Rules rules) throws InvalidModuleException {
+    return of(code, rules, rules.locals());
+  }
+
+  /** Parses a module that any version of the service has stored. */
+  public static Program ofStored(byte[] code) throws InvalidModuleException {
+    return of(code, Rules.THIRD, LocalsLimit.STORED);
+  }
+
+  private static Program of(byte[] code, Rules rules, LocalsLimit locals)
+      throws InvalidModuleException {
+    if (code.length > rules.moduleBytes()) {
+      throw new InvalidModuleException("it has more than " + rules.moduleBytes() + " bytes");
     }
-    byte[] checked = ModuleCheck.checked(code, locals);
+    byte[] checked = ModuleCheck.checked(code, rules, locals);
     OptionalLong migrateVersion = ModuleCheck.migrateVersion(code);
     try {
       return LargeStack.run(() -> new Program(Parser.parse(checked), migrateVersion));
@@ -81,6 +110,16 @@ public final class Program {
     return migrateVersion;
   }
 
+  /** The capabilities that it declares as required, and that the host lacks wholly or in part. */
+  public List<String> missingCapabilities() {
+    return exports.stream()
+        .filter(name -> name.startsWith(REQUIRES))
+        .map(name -> name.substring(REQUIRES.length()))
+        .filter(name -> !name.isEmpty() && !name.equals("iterator"))
+        .sorted()
+        .toList();
+  }
+
   /** Whether it exports a function that takes so many regions and returns one. */
   public boolean hasEntry(String name, int regions) {
     for (int i = 0; i < module.exportSection().exportCount(); i++) {
@@ -93,6 +132,16 @@ public final class Program {
       }
     }
     return false;
+  }
+
+  /** What its parts cost at each entry point from version 3 on. Their number is not bounded. */
+  public long partsGas() {
+    return (long) Gas.MODULE_PART
+        * (module.typeSection().typeCount()
+            + module.globalSection().globalCount()
+            + module.exportSection().exportCount()
+            + module.elementSection().elementCount()
+            + module.dataSection().dataSegmentCount());
   }
 
   /** What it costs to load a module, whether or not a replica has it parsed. */
@@ -112,6 +161,18 @@ public final class Program {
   /** The same for a contract that may ask others, and may have so many pages of memory. */
   public byte[] call(
       String entry, List<byte[]> arguments, Storage storage, Gas gas, Querier querier, int pages) {
+    return call(entry, arguments, storage, gas, querier, pages, Rules.SECOND);
+  }
+
+  /** The same under other rules. */
+  public byte[] call(
+      String entry,
+      List<byte[]> arguments,
+      Storage storage,
+      Gas gas,
+      Querier querier,
+      int pages,
+      Rules rules) {
     if (!exports.contains(entry)) {
       throw new Trap("it does not export " + entry);
     } else if (memory.initialPages() > pages) {
@@ -119,7 +180,7 @@ public final class Program {
     }
     try {
       return LargeStack.run(
-          () -> run(entry, arguments, new Host(storage, querier, gas), gas, pages));
+          () -> run(entry, arguments, new Host(storage, querier, gas, rules), gas, pages, rules));
     } catch (Trap trap) {
       throw trap;
     } catch (RuntimeException e) {
@@ -129,7 +190,8 @@ public final class Program {
     }
   }
 
-  private byte[] run(String entry, List<byte[]> arguments, Host host, Gas gas, int pages) {
+  private byte[] run(
+      String entry, List<byte[]> arguments, Host host, Gas gas, int pages, Rules rules) {
     gas.charge((long) memory.initialPages() * Gas.PAGE);
     Instance instance =
         Instance.builder(module)
@@ -138,7 +200,7 @@ public final class Program {
             .withMemoryLimits(
                 new MemoryLimits(memory.initialPages(), Math.min(memory.maximumPages(), pages)))
             .withMemoryFactory(ByteArrayMemory::new)
-            .withMachineFactory(made -> new MeteredMachine(made, gas))
+            .withMachineFactory(made -> new MeteredMachine(made, gas, rules, blockDepths))
             .withUnsafeExecutionListener((next, stack) -> MeteredMachine.meter(gas, next, stack))
             .build();
     Regions regions = new Regions(instance, gas);

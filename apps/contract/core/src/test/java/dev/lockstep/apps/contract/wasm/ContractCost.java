@@ -87,7 +87,7 @@ final class ContractCost {
   /** The same call without a listener, a limit on frames or another thread. */
   private void bare(WasmModule module) {
     Gas plenty = new Gas(Long.MAX_VALUE);
-    Host host = new Host(storage, Querier.NONE, plenty);
+    Host host = new Host(storage, Querier.NONE, plenty, Rules.FIRST);
     ImportValues.Builder imports = ImportValues.builder();
     for (FunctionImport each :
         module.importSection().stream().map(FunctionImport.class::cast).toList()) {
