@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DeterminismTest {
   private static final Path RESOURCES = Path.of("src", "test", "resources");
 
-  private static List<String> recorded() throws IOException {
-    return Files.readAllLines(RESOURCES.resolve("results-1.txt"));
+  private static List<String> recorded(int version) throws IOException {
+    return Files.readAllLines(RESOURCES.resolve("results-" + version + ".txt"));
   }
 
   private static void assumeInstalled(String program) {
@@ -50,9 +50,10 @@ class DeterminismTest {
   }
 
   /** If this fails after an upgrade of the interpreter, existing groups would diverge. */
-  @Test
-  void resultsAndGasAreThoseOfVersion1() throws IOException {
-    assertThat(RecordedResults.compute()).isEqualTo(recorded());
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void resultsAndGasAreThoseOfTheirVersion(int version) throws IOException {
+    assertThat(RecordedResults.compute(version)).isEqualTo(recorded(version));
   }
 
   @Tag("slow")
@@ -80,8 +81,9 @@ class DeterminismTest {
                 option,
                 "-cp",
                 System.getProperty("java.class.path"),
-                RecordedResults.class.getName()))
-        .isEqualTo(recorded());
+                RecordedResults.class.getName(),
+                String.valueOf(ContractService.VERSION)))
+        .isEqualTo(recorded(ContractService.VERSION));
   }
 
   @Test
