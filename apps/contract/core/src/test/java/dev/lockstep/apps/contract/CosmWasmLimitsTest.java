@@ -125,9 +125,9 @@ class CosmWasmLimitsTest {
   @ParameterizedTest
   @CsvSource({
     "2, 300, 0, 0, TRAPPED",
-    "3, 10000, 0, 0, OK",
-    "3, 20000, 0, 0, TRAPPED",
-    "3, 1000, 100, 100, OK",
+    "3, 3900, 0, 0, OK",
+    "3, 4100, 0, 0, TRAPPED",
+    "3, 900, 100, 100, OK",
     "3, 200, 2000, 0, TRAPPED",
     "3, 200, 0, 2000, TRAPPED"
   })

@@ -13,7 +13,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class LargeStack {
-  private static final long BYTES = 128L << 20;
+  /** The deepest recursion takes about 9 MiB, in the frames of C1. */
+  private static final long BYTES = 64L << 20;
 
   private static final Executor THREADS =
       Executors.newCachedThreadPool(

@@ -26,9 +26,10 @@ final class MeteredMachine extends InterpreterMachine {
    */
   private static final int MAX_SLOTS = 1 << 18;
 
-  private static final int SLOTS_PER_FRAME = 16;
+  /** A frame takes about 2 KiB of the JVM's stack. */
+  private static final int SLOTS_PER_FRAME = 64;
 
-  /** The most heap that the interpreter takes for a slot. */
+  /** About the most memory that the interpreter takes for a slot. */
   private static final int SLOT_BYTES = 32;
 
   /** What an instruction needs beyond its 1 gas, by the ordinal of its opcode. */
