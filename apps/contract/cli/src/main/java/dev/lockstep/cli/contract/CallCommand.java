@@ -45,7 +45,7 @@ abstract class CallCommand extends ApplicationArgument implements Callable<Integ
   private static final String ADDRESS = "The address that 'contract instantiate' printed.";
   private static final String MESSAGE = "The message for the contract.";
   private static final long THROTTLED_MILLIS = 500;
-  private static final int THROTTLED_TRIES = 10;
+  private static final int THROTTLED_TRIES = 20;
   private static final int CHECKED_ADDRESSES = 100;
   private static final Pattern QUOTED_ADDRESS =
       Pattern.compile("\"(c[0-9a-f]{1,16}-[0-9a-f]{1,16}|k[0-9a-f]{32})\"");

@@ -119,7 +119,7 @@ class ContractCommandsTest extends GroupTest {
     assertThat(group.run("contract store @g @needs.wasm").err())
         .contains("WARNING", "stargate")
         .doesNotContain("iterator");
-    assertThat(group.json("contract limits @g").path("call_gas").asLong()).isEqualTo(25_000_000);
+    assertThat(group.json("contract limits @g").path("call_gas").asLong()).isEqualTo(50_000_000);
   }
 
   /** The smallest contract, with further names for its first function. */

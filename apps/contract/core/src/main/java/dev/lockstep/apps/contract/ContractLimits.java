@@ -45,8 +45,8 @@ public record ContractLimits(
     }
   }
 
-  /** Enough for a swap through a concentrated pool, which takes up to 18 million. */
-  private static final long SWAP_GAS = 25_000_000;
+  /** A swap takes 2 to 44 million, depending on the kind of pool and on its own size. */
+  private static final long SWAP_GAS = 50_000_000;
 
   /** Those of a group with these parameters in version 2, until its managers set others. */
   public static ContractLimits first(Map<String, String> parameters) {

@@ -179,13 +179,14 @@ class CosmWasmLimitsTest {
         .contains(Base64.getEncoder().encodeToString("{\"ok\":{}}".getBytes(UTF_8)));
   }
 
-  /** A step of an iterator searches for its bounds, also if it finds nothing. */
+  /** An iterator keeps its bounds on the heap, and searches for them at each step. */
   @Test
   void anIteratorPaysForLongKeysAtEachStep() {
     group.upgradeTo(3);
     String scan = "2002 4100 4101 1002 1a" + "4101 1003 1a".repeat(10);
     String address = instantiate(new Modules().executing(scan).build()).name();
-    assertThat(client.execute(address, "k".repeat(50_000), 0).gas()).isGreaterThan(10 * 50_000);
+    assertThat(client.execute(address, "k".repeat(50_000), 0).gas())
+        .isGreaterThan((10 + 10) * 50_000);
   }
 
   @Test
@@ -233,7 +234,7 @@ class CosmWasmLimitsTest {
     client.store(new Modules().build());
     assertThat(client.limits().orElseThrow().callGas()).isEqualTo(5_000_000);
     group.upgradeTo(3);
-    assertThat(client.limits().orElseThrow().callGas()).isEqualTo(25_000_000);
+    assertThat(client.limits().orElseThrow().callGas()).isEqualTo(50_000_000);
     assertThat(client.codes()).extracting(CodeInfo::id).containsExactly(1L);
   }
 

@@ -277,7 +277,7 @@ class MessagesTest {
     group.upgradeTo(3);
     script(
         one,
-        sending(sub("never", wasm("execute", one, "{}"))).replace("[", "[" + " ".repeat(15_000)));
+        sending(sub("never", wasm("execute", one, "{}"))).replace("[", "[" + " ".repeat(40_000)));
     assertThat(execute(one, "{}").kind()).isEqualTo(Result.Kind.OUT_OF_GAS);
   }
 

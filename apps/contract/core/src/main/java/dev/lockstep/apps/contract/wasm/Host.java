@@ -62,6 +62,10 @@ final class Host {
 
   /** The range that an iterator has not returned yet. */
   private record Cursor(byte @Nullable [] from, byte @Nullable [] to, boolean ascending) {
+    long bytes() {
+      return (from == null ? 0L : from.length) + (to == null ? 0 : to.length);
+    }
+
     Cursor after(byte[] key) {
       return ascending
           ? new Cursor(Arrays.copyOf(key, key.length + 1), to, true)
@@ -129,12 +133,21 @@ final class Host {
     if (order != 1 && order != 2) {
       throw new Trap("it asked for an order that is neither 1 nor 2");
     }
-    cursors.add(
+    Cursor cursor =
         new Cursor(
             (int) arguments[0] == 0 ? null : key(regions, arguments[0]),
             (int) arguments[1] == 0 ? null : key(regions, arguments[1]),
-            order == 1));
+            order == 1);
+    payForKeeping(cursor.bytes());
+    cursors.add(cursor);
     return cursors.size();
+  }
+
+  /** A cursor's keys stay on the heap until the entry point returns, as written ones do. */
+  private void payForKeeping(long bytes) {
+    if (rules.followsWasmd()) {
+      gas.charge(Gas.STORED_BYTE * bytes);
+    }
   }
 
   private long next(String function, Regions regions, int iterator) {
@@ -143,7 +156,7 @@ final class Host {
     }
     Cursor cursor = cursors.get(iterator - 1);
     if (rules.followsWasmd()) {
-      gas.charge(length(cursor.from) + length(cursor.to));
+      gas.charge(cursor.bytes());
     }
     Map.Entry<byte[], byte[]> entry = storage.first(cursor.from, cursor.to, cursor.ascending);
     if (entry == null) {
@@ -153,9 +166,7 @@ final class Host {
     byte[] value = entry.getValue();
     cursors.set(iterator - 1, cursor.after(key));
     gas.charge((key.length + value.length) / Gas.BULK_BYTES);
-    if (rules.followsWasmd()) {
-      gas.charge(key.length); // the cursor keeps it on the heap
-    }
+    payForKeeping(key.length);
     return regions.allocate(
         switch (function) {
           case "db_next_key" -> key;
@@ -169,10 +180,6 @@ final class Host {
                   .putInt(value.length)
                   .array();
         });
-  }
-
-  private static long length(byte @Nullable [] bound) {
-    return bound == null ? 0 : bound.length;
   }
 
   /** The canonical form of an address is its text. Returns 0, or the region of an error. */
