@@ -277,8 +277,9 @@ class MessagesTest {
     group.upgradeTo(3);
     script(
         one,
-        sending(sub("never", wasm("execute", one, "{}"))).replace("[", "[" + " ".repeat(40_000)));
-    assertThat(execute(one, "{}").kind()).isEqualTo(Result.Kind.OUT_OF_GAS);
+        sending(sub("never", wasm("execute", one, "{}"))).replace("[", "[" + " ".repeat(15_000)));
+    assertThat(client.send(ContractMessage.execute(one, "{}"), 25_000_000).kind())
+        .isEqualTo(Result.Kind.OUT_OF_GAS);
   }
 
   @Test
