@@ -231,7 +231,10 @@ final class RestoreDrill {
         && !(record instanceof Record.Locked lock && lock.instance() >= horizon);
   }
 
-  /** A survivor has locked it in the regency that decided it, so no other value can rank higher. */
+  /**
+   * A survivor has locked it in the regency that decided it, so no other value can rank higher. A
+   * vote for a bound value may lack its requests.
+   */
   private boolean isOwed(Record.Decided decided, Backup restored, List<Record> held) {
     Batch batch = decided.batch();
     return batch.instance() > restored.last
@@ -239,7 +242,11 @@ final class RestoreDrill {
         && batch.header().view() <= restored.views.newest().id()
         && !batch.references().isEmpty()
         && held.stream()
-            .anyMatch(each -> each instanceof Record.Wrote wrote && wrote.batch().equals(batch))
+            .anyMatch(
+                each ->
+                    each instanceof Record.Wrote wrote
+                        && wrote.batch().equals(batch)
+                        && wrote.bodies().size() == decided.bodies().size())
         && held.stream()
             .anyMatch(
                 each ->
