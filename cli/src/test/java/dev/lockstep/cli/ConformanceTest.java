@@ -49,6 +49,7 @@ class ConformanceTest extends GroupTest {
     usage.group = group;
     mount("g");
     usage.found();
+    group.copy("g/cluster.yaml", "first-day.yaml");
 
     if (Applications.extensionOf(ClusterDirectory.open(group.path("g"))).nodes().isPresent()) {
       BackgroundProcesses.launcher = new JvmLauncher(Main.class);
@@ -193,7 +194,7 @@ class ConformanceTest extends GroupTest {
     writeAndCheck(CLIENT, "replaced all founders");
   }
 
-  /** The application's own files are those of the first day, and the founders have left nothing. */
+  /** The files that were kept are those of the first day, and the founders have left nothing. */
   private void backUpAndRestore() throws Exception {
     Object saved = usage.state(writes);
     assertThat(group.json("backup @g/replica-9 @backup").required("vouched").asBoolean()).isTrue();
@@ -204,7 +205,7 @@ class ConformanceTest extends GroupTest {
       group.delete("g/replica-" + founder);
     }
     group.delete("g/views");
-    group.copy("backup/cluster.yaml", "g/cluster.yaml");
+    group.copy("first-day.yaml", "g/cluster.yaml");
     assertThat(group.ok("restore @backup @g --forget-later-decisions"))
         .contains(usage.resumption());
     up();

@@ -121,8 +121,12 @@ final class FabricUsage extends Usage.Counted {
   void keepCopy() throws IOException {
     group.ok("down @g");
     group.copy("g/frontend-" + replaced + "/blocks", "peer");
-    for (int id = replaced; id < replaced + OWNERS; id++) {
-      group.delete("g/replica-" + id + "/blocks", "g/frontend-" + id + "/blocks");
+    for (int id = 0; id < replaced + OWNERS; id++) {
+      for (String blocks : List.of("g/replica-" + id + "/blocks", "g/frontend-" + id + "/blocks")) {
+        if (Files.exists(group.path(blocks))) {
+          group.delete(blocks);
+        }
+      }
     }
   }
 

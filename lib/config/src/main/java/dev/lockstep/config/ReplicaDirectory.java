@@ -1,10 +1,12 @@
 package dev.lockstep.config;
 
 import dev.lockstep.crypto.ReplicaCredentials;
+import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * The folder of one replica: {@value #FILE}, its keys and certificate, and its data. Checked as a
@@ -48,7 +50,20 @@ public record ReplicaDirectory(
    * @throws IOException with one sentence that names the file and what is wrong
    */
   public static ReplicaDirectory open(Path path) throws IOException {
-    ReplicaDirectory read = openWithoutKeys(path);
+    return open(path, UnaryOperator.identity());
+  }
+
+  /**
+   * The same for a replica that its {@code cluster.yaml} may lack, because it has joined a
+   * certified view since.
+   */
+  public static ReplicaDirectory openAsOf(Path path, View view) throws IOException {
+    return open(path, cluster -> Contact.addAll(view, cluster));
+  }
+
+  private static ReplicaDirectory open(Path path, UnaryOperator<ClusterConfig> completion)
+      throws IOException {
+    ReplicaDirectory read = openWithoutKeys(path, completion);
     if (read.isRetired()) {
       throw new ConfigException(read.retirementNotice());
     }
@@ -68,6 +83,11 @@ public record ReplicaDirectory(
    * @throws IOException with one sentence that names the file and what is wrong
    */
   public static ReplicaDirectory openWithoutKeys(Path path) throws IOException {
+    return openWithoutKeys(path, UnaryOperator.identity());
+  }
+
+  private static ReplicaDirectory openWithoutKeys(
+      Path path, UnaryOperator<ClusterConfig> completion) throws IOException {
     Path file = path.resolve(FILE);
     String remedy =
         Files.exists(path.resolve(ClusterDirectory.CLUSTER_FILE))
@@ -75,7 +95,7 @@ public record ReplicaDirectory(
             : "'lockstep init' creates one";
     Folders.require(file, path + " is not a replica folder: it has no " + FILE + "; " + remedy);
     ReplicaFile read = ReplicaFile.read(file);
-    ClusterConfig cluster = ClusterFile.read(read.cluster());
+    ClusterConfig cluster = completion.apply(ClusterFile.read(read.cluster()));
     ReplicaSettings settings = read.settings();
     try {
       settings.checkAgainst(cluster);

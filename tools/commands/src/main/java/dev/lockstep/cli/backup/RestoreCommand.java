@@ -404,7 +404,7 @@ public final class RestoreCommand implements Callable<Integer> {
       if (!changes.leaving().contains(id)
           && Files.isDirectory(target.replica(id))
           && !KeptKey.isIn(target.replica(id))) {
-        here.add(RestoreTarget.open(target.replica(id)));
+        here.add(RestoreTarget.open(target.replica(id), view));
       }
     }
     return here;

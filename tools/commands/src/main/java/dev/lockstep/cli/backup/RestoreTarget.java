@@ -4,6 +4,7 @@ import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.AdminClient;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.CarriedValues;
 import dev.lockstep.storage.RestoreRequest;
 import dev.lockstep.storage.StateCopy;
@@ -23,8 +24,8 @@ record RestoreTarget(ReplicaDirectory replica, Path data) {
   private static final String ROOT = "root";
 
   /** Throws if the replica runs. */
-  static RestoreTarget open(Path folder) throws IOException {
-    ReplicaDirectory replica = ReplicaDirectory.open(folder);
+  static RestoreTarget open(Path folder, View view) throws IOException {
+    ReplicaDirectory replica = ReplicaDirectory.openAsOf(folder, view);
     LocalReplica local = new LocalReplica(replica);
     if (local.process().isPresent()
         || local.isInUse()
