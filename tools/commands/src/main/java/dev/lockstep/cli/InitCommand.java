@@ -20,6 +20,7 @@ import dev.lockstep.protocol.view.Weights;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -231,6 +232,11 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
     return firstServiceVersion();
   }
 
+  /** How long all replicas of a new group wait for a leader; zero leaves it to each replica. */
+  protected Duration firstRequestTimeout(int rules) {
+    return Duration.ZERO;
+  }
+
   /** Lets an application add its own files. */
   protected void afterCreate(ClusterDirectory made) throws IOException {}
 
@@ -329,7 +335,7 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
   }
 
   private void configure(ClusterConfig.Builder builder, int rules, Map<String, String> quota) {
-    builder.mode(mode()).window(window).limits(limits()).tls(!noTls);
+    builder.mode(mode()).window(window).limits(limits(rules)).tls(!noTls);
     if (faults != null) {
       builder.faults(faults);
     }
@@ -383,8 +389,8 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
     builder.weights(Weights.of(equal.mode(), equal.faults(), equal.leaderOrder(), heavy));
   }
 
-  private Limits limits() {
-    LimitsBuilder limits = LimitsBuilder.defaults();
+  private Limits limits(int rules) {
+    LimitsBuilder limits = LimitsBuilder.defaults().requestTimeout(firstRequestTimeout(rules));
     if (signed) {
       limits.authentication(View.RequestAuthentication.SIGNED);
     }

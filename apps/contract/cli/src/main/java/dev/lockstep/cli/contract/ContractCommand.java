@@ -10,6 +10,7 @@ import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.services.command.QuotaClient;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -60,6 +61,13 @@ final class ContractCommand {
       return rules > RulesVersion.THIRD
           ? ContractService.VERSION
           : ContractService.MESSAGES_VERSION;
+    }
+
+    @Override
+    protected Duration firstRequestTimeout(int rules) {
+      return firstServiceVersion(rules) == ContractService.MESSAGES_VERSION
+          ? Duration.ZERO
+          : ContractLimits.first(Map.of()).withGasForASwap().neededTimeout();
     }
 
     @Override

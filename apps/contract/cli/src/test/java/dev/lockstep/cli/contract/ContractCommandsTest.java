@@ -98,6 +98,8 @@ class ContractCommandsTest extends GroupTest {
     group.ok(migrate);
     group.ok("contract clear-admin @g " + wallet);
     assertThat(group.refused(migrate)).contains("no admin");
+    assertThat(group.json("view @g show").findValue("request_timeout_us").asLong())
+        .isEqualTo(2_250_000);
     assertThat(group.refused("contract limits @g --call-gas 90000000")).contains("request timeout");
     assertThat(group.json("contract limits @g --call-gas 3000000").path("call_gas").asLong())
         .isEqualTo(3_000_000);

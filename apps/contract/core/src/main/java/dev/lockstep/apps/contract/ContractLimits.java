@@ -64,7 +64,7 @@ public record ContractLimits(
   }
 
   /** Version 3 starts with more gas for a call and for a query. */
-  ContractLimits withGasForASwap() {
+  public ContractLimits withGasForASwap() {
     return new ContractLimits(serial, SWAP_GAS, SWAP_GAS, clientGas, storageBytes, codeBytes);
   }
 
