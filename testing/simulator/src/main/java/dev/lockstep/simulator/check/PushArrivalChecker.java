@@ -7,8 +7,10 @@ import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.simulator.Observer;
 import dev.lockstep.simulator.Sighting;
 import dev.lockstep.simulator.Violation;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
@@ -26,11 +28,16 @@ final class PushArrivalChecker implements Observer {
 
   private record Place(long instance, int position) {}
 
+  private record Arrival(ClientId client, Place place) {}
+
   private final int allowed;
   private final CalmClock clock = new CalmClock();
 
   /** By listening client: the pushes that it lacks, and when they were made. */
   private final Map<ClientId, Map<Place, Double>> owed = new TreeMap<>();
+
+  /** A replica with an unverified state delivers unseen, and may be the first to push. */
+  private final Set<Arrival> early = new HashSet<>();
 
   private long delivered;
 
@@ -46,7 +53,11 @@ final class PushArrivalChecker implements Observer {
     } else if (sighting instanceof Sighting.PushesMissed seen) {
       owed.computeIfPresent(seen.client(), (client, pushes) -> new LinkedHashMap<>());
     } else if (sighting instanceof Sighting.Pushed seen && owed.containsKey(seen.client())) {
-      owed.get(seen.client()).remove(new Place(seen.push().instance(), seen.push().position()));
+      Place place = new Place(seen.push().instance(), seen.push().position());
+      owed.get(seen.client()).remove(place);
+      if (place.instance > delivered) {
+        early.add(new Arrival(seen.client(), place));
+      }
     } else if (sighting instanceof Sighting.Delivered seen
         && seen.delivery().instance() > delivered) {
       delivered = seen.delivery().instance();
@@ -66,8 +77,9 @@ final class PushArrivalChecker implements Observer {
       for (byte[] encoded : Bundle.commands(command.request())) {
         ClientId receiver = PushChecker.receiverOrNull(new Bytes(encoded));
         Map<Place, Double> pushes = receiver == null ? null : owed.get(receiver);
-        if (pushes != null) {
-          pushes.put(new Place(delivery.instance(), position), clock.now());
+        Place place = new Place(delivery.instance(), position);
+        if (receiver != null && pushes != null && !early.remove(new Arrival(receiver, place))) {
+          pushes.put(place, clock.now());
         }
         position++;
       }
