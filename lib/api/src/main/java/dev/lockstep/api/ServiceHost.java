@@ -61,6 +61,15 @@ public interface ServiceHost {
   }
 
   /**
+   * For each of {@link #restores}, the {@linkplain VersionedService version of the service} with
+   * which the group went on. Versions never fall, so a later restore adds no earlier one than is in
+   * force.
+   */
+  default List<Integer> restoredVersions() {
+    return List.of();
+  }
+
+  /**
    * The backup's instance for each restore, also for those under rules version 1. The state and the
    * replies must not depend on them.
    */

@@ -125,4 +125,13 @@ public final class Generations {
         .mapToObj(each -> lastInstanceBefore(group, each))
         .toList();
   }
+
+  /** The version of the service with which each of those restores went on. */
+  public static List<Integer> restoredVersions(Domains group, View first) {
+    return group.restored().stream()
+        .map(each -> Objects.requireNonNullElse(each.view(), first))
+        .filter(view -> view.rulesVersion() > RulesVersion.FIRST)
+        .map(View::serviceVersion)
+        .toList();
+  }
 }

@@ -30,6 +30,7 @@ class GenerationsTest {
   void aRestoreThatCarriesNothingMeansWhatItDid() {
     Domains now = restored(restored(FOUNDED, 10, 0), 20, 0);
     assertThat(Generations.restoresUnderSecondRules(now, FIRST)).containsExactly(10L, 20L);
+    assertThat(Generations.restoredVersions(now, FIRST)).containsExactly(1, 1);
     for (long instance = 1; instance < 30; instance++) {
       assertThat(Generations.nameOfRequests(now, instance)).isEqualTo(now.at(instance));
     }

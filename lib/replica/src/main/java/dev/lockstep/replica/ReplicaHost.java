@@ -142,6 +142,11 @@ final class ReplicaHost implements ServiceHost {
   }
 
   @Override
+  public List<Integer> restoredVersions() {
+    return Generations.restoredVersions(cluster.domains(), cluster.view());
+  }
+
+  @Override
   public List<Long> allRestores() {
     return cluster.restored().stream().map(Domains.Restored::after).toList();
   }

@@ -28,6 +28,7 @@ public final class TestHost implements ServiceHost, AutoCloseable {
   private final int replica;
   private final SortedMap<String, String> parameters = new TreeMap<>();
   private List<Long> restores = List.of();
+  private List<Integer> restoredVersions = List.of();
   private @Nullable Path directory;
   private @Nullable SortedStore store;
   private @Nullable ReplicaCredentials credentials;
@@ -48,6 +49,17 @@ public final class TestHost implements ServiceHost, AutoCloseable {
   public TestHost restoredAfter(List<Long> instances) {
     restores = List.copyOf(instances);
     return this;
+  }
+
+  /** Sets {@link #restoredVersions}, before a service gets this host. */
+  public TestHost restoredInVersions(List<Integer> versions) {
+    restoredVersions = List.copyOf(versions);
+    return this;
+  }
+
+  @Override
+  public List<Integer> restoredVersions() {
+    return restoredVersions;
   }
 
   @Override

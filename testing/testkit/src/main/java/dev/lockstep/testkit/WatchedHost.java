@@ -89,6 +89,11 @@ final class WatchedHost implements ServiceHost {
   }
 
   @Override
+  public List<Integer> restoredVersions() {
+    return host.restoredVersions();
+  }
+
+  @Override
   public List<Long> allRestores() {
     return host.allRestores();
   }

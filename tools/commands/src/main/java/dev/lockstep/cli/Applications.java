@@ -88,9 +88,7 @@ public final class Applications {
   /** What applications add to the core commands for the group of this folder. */
   public static GroupExtension extensionOf(ClusterDirectory directory) throws IOException {
     GroupExtension named = extension(directory.cluster());
-    return named == GroupExtension.NONE
-        ? markedIn(directory.path()).orElse(named)
-        : named.of(directory);
+    return named == GroupExtension.NONE ? markedIn(directory.path()).orElse(named) : named;
   }
 
   /** The same for one of the group's replicas. */

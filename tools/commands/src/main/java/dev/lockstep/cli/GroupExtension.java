@@ -7,7 +7,6 @@ import dev.lockstep.cli.cluster.Loss;
 import dev.lockstep.cli.cluster.NodeProcesses;
 import dev.lockstep.cli.cluster.Receipts;
 import dev.lockstep.client.ServiceProxy;
-import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.ViewChange;
@@ -26,11 +25,6 @@ public interface GroupExtension {
 
   /** Adds nothing. */
   GroupExtension NONE = new GroupExtension() {};
-
-  /** The same for a group with this configuration, where more than its parameters matters. */
-  default GroupExtension of(ClusterDirectory directory) {
-    return this;
-  }
 
   /** The class of the one service that the group may run, if there is no choice. */
   default Optional<String> service() {

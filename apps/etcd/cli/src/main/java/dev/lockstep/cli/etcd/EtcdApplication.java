@@ -6,15 +6,11 @@ import dev.lockstep.cli.Application;
 import dev.lockstep.cli.ClientFolders;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.ManagerCommand;
-import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.launch.ProcessSpec;
-import dev.lockstep.protocol.view.RulesVersion;
-import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -40,60 +36,35 @@ public final class EtcdApplication implements Application {
       return Optional.empty();
     }
     StoreParameters.check(parameters);
-    return Optional.of(new Extension(EtcdService.SHORT_JUMP_VERSION));
-  }
+    return Optional.of(
+        new GroupExtension() {
+          @Override
+          public Optional<String> service() {
+            return Optional.of(EtcdService.class.getName());
+          }
 
-  private final class Extension implements GroupExtension {
-    private final int versionAfterRestore;
+          @Override
+          public Optional<ManagerCommand> managerCommand(byte[] statement) {
+            return SetPolicy.of(statement);
+          }
 
-    Extension(int versionAfterRestore) {
-      this.versionAfterRestore = versionAfterRestore;
-    }
+          @Override
+          public void checkCommand(CoreCommand command, Path folder) throws IOException {
+            checkUse(command, folder);
+          }
 
-    /**
-     * Clients may hold the long revisions of an earlier restore, of which an older backup knows
-     * nothing.
-     */
-    @Override
-    public GroupExtension of(ClusterDirectory directory) {
-      View first = directory.cluster().view();
-      boolean mayHaveLongRevisions =
-          directory.view().serviceVersion() >= EtcdService.JUMPING_VERSION
-              && directory.cluster().restored().stream()
-                  .map(each -> Objects.requireNonNullElse(each.view(), first))
-                  .anyMatch(
-                      view ->
-                          view.rulesVersion() > RulesVersion.FIRST
-                              && view.serviceVersion() < EtcdService.SHORT_JUMP_VERSION);
-      return mayHaveLongRevisions ? new Extension(EtcdService.JUMPING_VERSION) : this;
-    }
+          @Override
+          public int serviceVersionAfterRestore() {
+            return EtcdService.SHORT_JUMP_VERSION;
+          }
 
-    @Override
-    public Optional<String> service() {
-      return Optional.of(EtcdService.class.getName());
-    }
-
-    @Override
-    public Optional<ManagerCommand> managerCommand(byte[] statement) {
-      return SetPolicy.of(statement);
-    }
-
-    @Override
-    public void checkCommand(CoreCommand command, Path folder) throws IOException {
-      checkUse(command, folder);
-    }
-
-    @Override
-    public int serviceVersionAfterRestore() {
-      return versionAfterRestore;
-    }
-
-    @Override
-    public List<String> restoreWarnings() {
-      return List.of(
-          "Restart all gateways. The etcd revision jumps ahead and its history is compacted, so that watchers list again. Under rules version 1 the revision goes back instead: add --upgrade-rules, or restart all programs that cache keys.",
-          "The access rules, the quota and the retention go back to those of the backup. Check them with 'lockstep etcd status'.");
-    }
+          @Override
+          public List<String> restoreWarnings() {
+            return List.of(
+                "Restart all gateways. The etcd revision jumps ahead and its history is compacted, so that watchers list again. Under rules version 1 the revision goes back instead: add --upgrade-rules, or restart all programs that cache keys.",
+                "The access rules, the quota and the retention go back to those of the backup. Check them with 'lockstep etcd status'.");
+          }
+        });
   }
 
   /** The processes to stop. Those to start depend on the options of {@code up}. */

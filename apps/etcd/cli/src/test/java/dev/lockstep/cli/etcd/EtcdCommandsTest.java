@@ -2,11 +2,9 @@ package dev.lockstep.cli.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.fixtures.ManualPage;
 import dev.lockstep.cli.fixtures.TestGroup;
-import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.launch.JavaCommand;
 import dev.lockstep.testsupport.Await;
 import java.io.IOException;
@@ -73,17 +71,6 @@ class EtcdCommandsTest {
     assertThat(group.path("g/replica-0/replica.log")).doesNotExist();
     group.ok("init @plain --replicas 1 --base-port " + group.basePort());
     assertThat(group.refused("etcd status @plain")).contains("lockstep etcd init");
-  }
-
-  @Test
-  @Tag("integration")
-  void aStoreThatAnEarlierReleaseHasRestoredKeepsItsLongRevisions() throws IOException {
-    init("--replicas 1 --rules 3");
-    ClusterDirectory store = ClusterDirectory.open(group.path("g"));
-    assertThat(store.view().serviceVersion()).isEqualTo(2);
-    assertThat(Applications.extensionOf(store).serviceVersionAfterRestore()).isEqualTo(3);
-    ClusterDirectory restored = store.with(store.cluster().restoredAfter(5));
-    assertThat(Applications.extensionOf(restored).serviceVersionAfterRestore()).isEqualTo(2);
   }
 
   @Test

@@ -65,6 +65,16 @@ class RestoredStoreTest {
   }
 
   @Test
+  void anOlderBackupOfAStoreWithLongRevisionsGetsThemToo() {
+    TestHost host = new TestHost(Map.of()).restoredAfter(List.of(1L, 1L));
+    try (DirectStore store = new DirectStore(host.restoredInVersions(List.of(2, 3)))) {
+      store.contexts.upgrade(store.service, EtcdService.SHORT_JUMP_VERSION);
+      put(store, "in the backup");
+      assertThat(put(store, "restored")).isGreaterThan(1L << 49);
+    }
+  }
+
+  @Test
   void aStoreWithLongRevisionsKeepsThem() {
     try (DirectStore store = restoredAt(1, 3)) {
       store.contexts.upgrade(store.service, EtcdService.JUMPING_VERSION);

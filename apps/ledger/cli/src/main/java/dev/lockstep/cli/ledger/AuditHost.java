@@ -33,7 +33,8 @@ final class AuditHost implements ServiceHost, AutoCloseable {
     byte[] digest = new Encoder().digest(cluster.clusterDigest()).toByteArray();
     plain =
         new TestHost(digest, 0, ReservedParameters.forService(cluster.parameters()))
-            .restoredAfter(Generations.restoresUnderSecondRules(cluster.domains(), cluster.view()));
+            .restoredAfter(Generations.restoresUnderSecondRules(cluster.domains(), cluster.view()))
+            .restoredInVersions(Generations.restoredVersions(cluster.domains(), cluster.view()));
     onDisk = ReservedParameters.isStoreOnDisk(cluster.parameters());
     index = onDisk ? openIndex(plain.directory(), notes) : new HeapIndex();
     store = RollingStore.withoutCheckpoints(index);
@@ -79,6 +80,11 @@ final class AuditHost implements ServiceHost, AutoCloseable {
   @Override
   public List<Long> restores() {
     return plain.restores();
+  }
+
+  @Override
+  public List<Integer> restoredVersions() {
+    return plain.restoredVersions();
   }
 
   @Override

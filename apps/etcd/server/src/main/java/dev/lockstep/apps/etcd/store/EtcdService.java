@@ -52,6 +52,10 @@ public final class EtcdService
   public static final int SHORT_JUMP_VERSION = 3;
 
   private final List<Long> restores;
+
+  /** Clients may hold the long revisions of an earlier restore, which an older backup lacks. */
+  private final boolean mayHaveLongRevisions;
+
   private final Supplier<Versions> versions;
   private StoreState state;
   private Approvals approvals = (statement, approval) -> false;
@@ -66,6 +70,8 @@ public final class EtcdService
   /** Called by the replica. */
   public EtcdService(ServiceHost host) {
     restores = host.restores();
+    mayHaveLongRevisions =
+        host.restoredVersions().stream().anyMatch(each -> each < SHORT_JUMP_VERSION);
     versions = () -> host.isStoreOnDisk() ? new DiskVersions(host.store()) : new HeapVersions();
     state =
         new StoreState(
@@ -97,7 +103,7 @@ public final class EtcdService
       state.afterRestores(
           restores.stream().filter(after -> after < first.instance()).count(),
           first.timestampMicros(),
-          first.serviceVersion() >= SHORT_JUMP_VERSION);
+          first.serviceVersion() >= SHORT_JUMP_VERSION && !mayHaveLongRevisions);
     }
     long before = state.keys.revision();
     state.beginBatch(first.timestampMicros());
