@@ -24,7 +24,7 @@ final class ArchiveLimit {
   private long serial;
   private volatile long bytes;
 
-  /** The size that the last refused call needed. Not part of the state. */
+  /** The size that the last call needed, if it was refused. Not part of the state. */
   private volatile long refusedAt;
 
   ArchiveLimit(long bytes) {
@@ -33,13 +33,11 @@ final class ArchiveLimit {
 
   /** Whether a call fits that would bring the archive to this size. */
   boolean allows(long usedBytes) {
-    if (usedBytes > bytes) {
-      refusedAt = usedBytes;
-    }
+    refusedAt = usedBytes > bytes ? usedBytes : 0;
     return usedBytes <= bytes;
   }
 
-  /** Whether the last refused call would still not fit, or none would. Any thread. */
+  /** Whether the last call would still not fit, or none would. Any thread. */
   boolean isFull(long usedBytes) {
     return Math.max(refusedAt, usedBytes + Entry.BYTES) > bytes;
   }

@@ -333,7 +333,7 @@ public sealed class Ledger
     return limit.isFull(journal.usedBytes())
         ? List.of(
             ServiceCondition.degraded(
-                "the ledger is full, and refuses the ordered calls that do not fit",
+                "the ledger is too full for its last or next ordered call",
                 "Raise its quota with 'lockstep ledger quota'."))
         : List.of();
   }

@@ -120,6 +120,17 @@ class LedgerTest {
   }
 
   @Test
+  void oneOversizedCallDoesNotLeaveTheLedgerFull() throws IOException {
+    ledger.close();
+    try (TestHost small = new TestHost(Map.of(LedgerQuota.PARAMETER, "756B"))) {
+      ledger = Ledger.around(small, new DeclaredReads());
+      batch(new byte[800]);
+      fill(1);
+      assertThat(ledger.conditions(new ServiceHealth.Group(List.of(0), List.of(0), ""))).isEmpty();
+    }
+  }
+
+  @Test
   void callsBeyondTheQuotaAreNeitherExecutedNorRecorded() throws IOException {
     ledger.close();
     try (TestHost small = new TestHost(Map.of(LedgerQuota.PARAMETER, "756B"))) {

@@ -76,9 +76,7 @@ public final class NotaryService
   private volatile long used;
   private volatile long bytes;
 
-  /**
-   * The states that the last commit needed which the notary's quota refused. Not part of the state.
-   */
+  /** The states that the last commit needed, if the quota refused it. Not part of the state. */
   private volatile long refusedAt;
 
   /** Throws {@link IllegalArgumentException} if the host's {@link NotaryParameters} are wrong. */
@@ -304,9 +302,7 @@ public final class NotaryService
 
   private boolean charge(UUID client, long cost) {
     long total = used + cost;
-    if (total > quotas.states()) {
-      refusedAt = total;
-    }
+    refusedAt = total > quotas.states() ? total : 0;
     if (total > quotas.states()
         || usedBy.getOrDefault(client, 0L) + cost
             > quotas.clients().getOrDefault(client, Long.MAX_VALUE)) {
@@ -439,7 +435,8 @@ public final class NotaryService
     }
     return Math.max(used + 1, refusedAt) > quotas.states()
         ? List.of(
-            ServiceCondition.degraded("the notary is full, and refuses commits", quotaRemedy()))
+            ServiceCondition.degraded(
+                "the notary is too full for its last or next commit", quotaRemedy()))
         : List.of();
   }
 

@@ -204,6 +204,14 @@ class NotaryRulesTest {
   }
 
   @Test
+  void oneOversizedCommitDoesNotLeaveTheNotaryFull() {
+    notary = notary(Map.of("notary.states", "2"));
+    assertThat(commit(spending(1, state(1), state(2), state(3)), 1)).isEqualTo(FULL);
+    assertThat(commit(spending(2, state(1)), 1)).isEqualTo(COMMITTED);
+    assertThat(notary.conditions(new ServiceHealth.Group(List.of(0), List.of(0), ""))).isEmpty();
+  }
+
+  @Test
   void aSnapshotIsFrozenAndRestoresEveryRow() throws IOException {
     IntStream.range(0, 5000).forEach(i -> commit(spending(i, state(i)), i));
     byte[] saved = snapshot();
