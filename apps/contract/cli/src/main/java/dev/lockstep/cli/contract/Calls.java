@@ -58,7 +58,9 @@ final class Calls {
         };
     String remedy =
         switch (result.kind()) {
-          case OUT_OF_GAS -> " 'lockstep contract limits' shows and raises the group's gas limits.";
+          case OUT_OF_GAS ->
+              " Give it more, up to what 'lockstep contract limits' shows and raises.";
+          case THROTTLED -> " Wait, or raise --client-gas with 'lockstep contract limits'.";
           // The module has passed the check above.
           case INVALID_MODULE ->
               " A later version of the service takes it; run 'lockstep view upgrade-service DIR'.";

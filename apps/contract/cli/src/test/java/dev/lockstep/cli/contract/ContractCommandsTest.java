@@ -100,6 +100,7 @@ class ContractCommandsTest extends GroupTest {
     assertThat(group.refused(migrate)).contains("no admin");
     assertThat(group.json("view @g show").findValue("request_timeout_us").asLong())
         .isEqualTo(2_250_000);
+    assertThat(group.json("contract limits @g").path("call_gas").asLong()).isEqualTo(50_000_000);
     assertThat(group.refused("contract limits @g --call-gas 90000000")).contains("request timeout");
     assertThat(group.json("contract limits @g --call-gas 3000000").path("call_gas").asLong())
         .isEqualTo(3_000_000);
@@ -121,7 +122,7 @@ class ContractCommandsTest extends GroupTest {
     assertThat(group.run("contract store @g @needs.wasm").err())
         .contains("WARNING", "stargate")
         .doesNotContain("iterator");
-    assertThat(group.json("contract limits @g").path("call_gas").asLong()).isEqualTo(50_000_000);
+    assertThat(group.json("contract limits @g").path("call_gas").asLong()).isEqualTo(5_000_000);
   }
 
   /** The smallest contract, with further names for its first function. */

@@ -63,7 +63,7 @@ public record ContractLimits(
                 () -> new IllegalArgumentException(CODE_PARAMETER + " must be a size like 4MiB")));
   }
 
-  /** Version 3 starts with more gas for a call and for a query. */
+  /** A group that starts at version 3 has more gas for a call and for a query. */
   public ContractLimits withGasForASwap() {
     return new ContractLimits(serial, SWAP_GAS, SWAP_GAS, clientGas, storageBytes, codeBytes);
   }

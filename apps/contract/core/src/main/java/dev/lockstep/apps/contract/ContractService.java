@@ -72,13 +72,16 @@ public final class ContractService extends StoredQuotaService
 
   @Override
   public void onUpgrade(int version) {
-    if (version != MESSAGES_VERSION) {
-      return;
-    }
     try {
-      changeBeyondQuota(registry::numberAll);
+      if (version == MESSAGES_VERSION) {
+        changeBeyondQuota(registry::numberAll);
+      } else if (store.get(Keys.LIMITS) == null) {
+        // The gas of a new group would not fit this group's request timeout.
+        changeBeyondQuota(
+            () -> store.put(Keys.LIMITS, firstLimits.writeTo(new ByteWriter()).toByteArray()));
+      }
     } catch (RefusedException e) {
-      throw new IllegalStateException("numbering refuses nothing", e);
+      throw new IllegalStateException("a migration refuses nothing", e);
     }
   }
 

@@ -230,12 +230,18 @@ class CosmWasmLimitsTest {
   }
 
   @Test
-  void version3HasTheGasForASwapAndKeepsTheNumbersOfCode() {
+  void aSwitchToVersion3KeepsTheGasAndTheNumbersOfCode() {
     client.store(new Modules().build());
+    group.service.onUpgrade(3);
+    group.upgradeTo(3);
     assertThat(client.limits().orElseThrow().callGas()).isEqualTo(5_000_000);
+    assertThat(client.codes()).extracting(CodeInfo::id).containsExactly(1L);
+  }
+
+  @Test
+  void aNewGroupHasTheGasForASwap() {
     group.upgradeTo(3);
     assertThat(client.limits().orElseThrow().callGas()).isEqualTo(50_000_000);
-    assertThat(client.codes()).extracting(CodeInfo::id).containsExactly(1L);
   }
 
   @ParameterizedTest

@@ -34,10 +34,12 @@ final class DirectContracts {
     as(DEPLOYER).setDeployers(Deployers.NONE.next(List.of(DEPLOYER)), new byte[1]);
   }
 
+  /** Version 3 gets the gas of a new group, which a switch would not give it. */
   void upgradeTo(int next) {
-    while (version < next) {
-      service.onUpgrade(++version);
+    if (version == 1 && next > 1) {
+      service.onUpgrade(2);
     }
+    version = Math.max(version, next);
   }
 
   static byte[] module(String name) {
