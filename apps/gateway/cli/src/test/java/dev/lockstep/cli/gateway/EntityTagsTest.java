@@ -3,6 +3,13 @@ package dev.lockstep.cli.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.GroupTest;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,12 +41,14 @@ class EntityTagsTest extends GroupTest {
       assertThat(gateway.ask("GET", path, null, MATCH, "\"77\"")).startsWith("412");
 
       assertThat(gateway.ask("PUT", path, "no", MATCH, "W/" + tag)).startsWith("412");
+      assertThat(gateway.ask("PUT", path, "no", MATCH, "\"0" + tag.substring(1))).startsWith("412");
       assertThat(gateway.ask("PUT", path, "no", NONE_MATCH, "W/" + tag)).startsWith("412");
       assertThat(gateway.ask("PUT", path, "no", MATCH, tag, NONE_MATCH, "*")).startsWith("412");
       assertThat(gateway.ask("PUT", path, "no", NONE_MATCH, "junk")).startsWith("400");
       assertThat(gateway.ask("PUT", path, "two", MATCH, list)).startsWith("200");
       assertThat(gateway.ask("PUT", path, "no", MATCH, list)).startsWith("412");
       assertThat(gateway.ask("GET", path, null, NONE_MATCH, tag)).isEqualTo("200 two");
+      assertThat(race(gateway, path)).containsExactlyInAnyOrder("200", "412", "412", "412");
 
       assertThat(
               gateway
@@ -50,6 +59,22 @@ class EntityTagsTest extends GroupTest {
                   .fieldNames())
           .toIterable()
           .contains("200", "304");
+    }
+  }
+
+  /** Four writers want to replace the same version. */
+  private static List<String> race(RunningGateway gateway, String path) throws Exception {
+    String tag = gateway.call("GET", path, null).headers().firstValue("ETag").orElseThrow();
+    Callable<String> put = () -> gateway.ask("PUT", path, "raced", MATCH, tag).substring(0, 3);
+    ExecutorService writers = Executors.newCachedThreadPool();
+    try {
+      List<String> statuses = new ArrayList<>();
+      for (Future<String> each : writers.invokeAll(Collections.nCopies(4, put))) {
+        statuses.add(each.get());
+      }
+      return statuses;
+    } finally {
+      writers.shutdown();
     }
   }
 }

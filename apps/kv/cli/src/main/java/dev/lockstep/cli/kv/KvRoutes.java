@@ -39,7 +39,7 @@ final class KvRoutes {
   private static final int MOST_TRIES = 20;
   private static final String ENCODING =
       "base64url if keys in the URL are written so. By default they are percent-encoded bytes.";
-  private static final Pattern TAG = Pattern.compile("\"([0-9]{1,18})\"");
+  private static final Pattern TAG = Pattern.compile("\"(0|[1-9][0-9]{0,17})\"");
 
   record Written(@Field("The key's new version, which is also its ETag.") long version) {}
 

@@ -121,7 +121,7 @@ public final class SecretClient {
       throw new SecretException(
           name,
           before.owners().contains(proxy.id()) ? Reason.CREATED_BY_ANOTHER : Reason.NOT_AN_OWNER);
-    } else if (!expected.test(before.isDeleted() ? 0 : before.version())) {
+    } else if (!isExpected(expected, before)) {
       throw new SecretException(name, Reason.OTHER_VERSION);
     }
     int threshold = Math.max(before.threshold(), leastThreshold());
@@ -129,7 +129,17 @@ public final class SecretClient {
     if (isNewValue && isPresentValue(before, value)) {
       throw new SecretException(name, Reason.SAME_VALUE);
     }
-    return write(before, value, readers, threshold, isNewValue ? Purpose.NEW_VALUE : Purpose.PUT);
+    try {
+      return write(before, value, readers, threshold, isNewValue ? Purpose.NEW_VALUE : Purpose.PUT);
+    } catch (SecretException e) {
+      throw e.reason() == Reason.CHANGED && !isExpected(expected, describeOrNew(name))
+          ? new SecretException(name, Reason.OTHER_VERSION)
+          : e;
+    }
+  }
+
+  private static boolean isExpected(LongPredicate expected, SecretInfo info) {
+    return expected.test(info.isDeleted() ? 0 : info.version());
   }
 
   /** This read takes no idempotency key, because its repetition would get no shares. */
