@@ -35,7 +35,7 @@ record Provenance(boolean isVouched, List<Integer> members, String sentence) {
   static Provenance of(Backup backup, ClusterDirectory trusted) throws IOException {
     List<Domains.Restored> claimed = backup.cluster().restored();
     List<Domains.Restored> known = trusted.cluster().restored();
-    if (claimed.stream().anyMatch(each -> each.view() != null && !known.contains(each))) {
+    if (followsUnknownRestore(backup, trusted)) {
       return nobody(
           "it names an earlier restore, with members that "
               + trusted.clusterFile()
@@ -46,6 +46,12 @@ record Provenance(boolean isVouched, List<Integer> members, String sentence) {
       views.extend(trusted.views().chain());
     }
     return of(backup.path(), backup.instance(), views.extend(backup.views().chain()));
+  }
+
+  /** No earlier member has certified the view that such a restore has made. */
+  static boolean followsUnknownRestore(Backup backup, ClusterDirectory trusted) {
+    return backup.cluster().restored().stream()
+        .anyMatch(each -> each.view() != null && !trusted.cluster().restored().contains(each));
   }
 
   /** The decisions in the backup, up to the last one, must be verified with the same keys. */

@@ -148,6 +148,12 @@ public final class RestoreCommand implements Callable<Integer> {
     } else if (until != null && !survivors.isEmpty()) {
       throw new IOException("--until cannot be combined with --survivors");
     }
+    if (Provenance.followsUnknownRestore(saved, target)) {
+      out.printf(
+              "WARNING: the backup was made after a restore that %s does not know. Use the cluster.yaml that this restore wrote. The backup has a copy; compare its members and managers with your records.%n",
+              target.clusterFile())
+          .flush();
+    }
     Backup kept = until == null ? saved : saved.until(until);
     CarriedValues carried =
         until == null ? saved.carried(given.subList(1, given.size())) : CarriedValues.NONE;
