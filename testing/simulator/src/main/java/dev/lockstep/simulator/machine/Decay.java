@@ -1,9 +1,11 @@
 package dev.lockstep.simulator.machine;
 
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.Sighting;
 import dev.lockstep.simulator.plan.FaultEvent;
 import dev.lockstep.storage.LogReader;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -38,7 +40,18 @@ public final class Decay {
     if (running.isEmpty()) {
       return;
     }
-    ReplicaNode keeper = running.get(random.nextInt(running.size()));
+    // Nobody asks a removed member for its copies.
+    View newest =
+        running.stream()
+            .map(each -> each.process().replica().view())
+            .max(Comparator.comparingInt(View::id))
+            .orElseThrow();
+    List<ReplicaNode> members =
+        running.stream().filter(each -> newest.contains(each.id())).toList();
+    if (members.isEmpty()) {
+      return;
+    }
+    ReplicaNode keeper = members.get(random.nextInt(members.size()));
     for (ReplicaNode node : running) {
       if (node != keeper && (event.targets() >>> node.id() & 1) != 0) {
         node.kill(event.until());
