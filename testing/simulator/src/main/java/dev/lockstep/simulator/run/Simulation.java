@@ -132,8 +132,10 @@ public final class Simulation {
     faulty.addAll(config.gone());
     faulty.addAll(config.wrongClocks());
     for (FaultEvent each : config.faults()) {
-      // Relaying to a distant leader can take a timeout, and the next one may have a link.
-      if (sites != null && each.fault() == Fault.CLIENT_LINK) {
+      // Relaying to a distant leader can take a timeout, and the next one may have a link. So can
+      // a queue of tiny batches, each of which waits for members to fetch a request.
+      if ((sites != null || config.view().limits().batchRequests() <= 2)
+          && each.fault() == Fault.CLIENT_LINK) {
         IntStream.range(0, config.machines())
             .filter(id -> (each.targets() >>> id & 1) != 0)
             .forEach(faulty::add);
