@@ -61,9 +61,9 @@ public interface ServiceHost {
   }
 
   /**
-   * For each of {@link #restores}, the {@linkplain VersionedService version of the service} with
-   * which the group went on. Versions never fall, so a later restore adds no earlier one than is in
-   * force.
+   * For each of {@link #restores}, the earliest {@linkplain VersionedService version of the
+   * service} with which it or a restore before it went on. That includes restores whose history an
+   * older backup has replaced, because clients may have seen it.
    */
   default List<Integer> restoredVersions() {
     return List.of();

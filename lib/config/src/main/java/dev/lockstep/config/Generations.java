@@ -5,6 +5,7 @@ import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -15,10 +16,15 @@ import org.jspecify.annotations.Nullable;
 /** What the entries {@code restored} of a configuration say about the group's histories. */
 @NullMarked
 public final class Generations {
-  /** Marks an id whose second word ends with the number of instances that its restore carried. */
-  private static final long CARRIES = 0x4341_5252_4945_0000L;
+  /**
+   * Marks an id whose second word ends with two fields: a byte for {@link #restoredVersions}, or 0,
+   * and two for the number of instances that its restore carried.
+   */
+  private static final long MARK = 0x4341_5252_4900_0000L;
 
+  private static final long FIELDS = 0xff_ffff;
   private static final long COUNT = 0xffff;
+  private static final int MAX_VERSION = 0xff;
 
   private Generations() {}
 
@@ -32,14 +38,26 @@ public final class Generations {
   }
 
   /**
-   * The id of a generation whose first instances order what the survivors of a lost quorum had
-   * voted for. Their number takes the place of half the random bits. In the id, it is covered by
-   * the generation's name, and clients of earlier releases can still read {@code cluster.yaml} and
-   * trust files.
+   * The id of a generation that must remember more than its entry says. The fields take the place
+   * of half the random bits. In the id, they are covered by the generation's name, and clients of
+   * earlier releases can still read {@code cluster.yaml} and trust files.
+   *
+   * @param ended the group so far, whose later restores the backup may not know
+   * @param carried for how many instances the survivors of a lost quorum had voted
    */
-  public static Digest newId(Digest ended, int carried) {
-    Digest id = newId(ended);
-    return carried == 0 ? id : new Digest(id.a(), CARRIES | carried, id.c(), id.d());
+  public static Digest newId(Domains ended, View first, int carried) {
+    Digest id = newId(ended.now());
+    long version =
+        restoredVersions(ended, first).stream()
+            .mapToInt(each -> Math.min(each, MAX_VERSION))
+            .min()
+            .orElse(0);
+    long fields = version << Short.SIZE | carried;
+    return fields == 0 ? id : new Digest(id.a(), MARK | fields, id.c(), id.d());
+  }
+
+  private static long fields(Domains.Restored restore) {
+    return (restore.id().b() & ~FIELDS) == MARK ? restore.id().b() & FIELDS : 0;
   }
 
   /**
@@ -49,9 +67,7 @@ public final class Generations {
   private static long lastInstanceBefore(Domains group, int restore) {
     return group.restored().stream()
         .skip(restore)
-        .mapToLong(
-            each ->
-                each.after() + ((each.id().b() & ~COUNT) == CARRIES ? each.id().b() & COUNT : 0))
+        .mapToLong(each -> each.after() + (fields(each) & COUNT))
         .min()
         .orElseThrow();
   }
@@ -126,12 +142,19 @@ public final class Generations {
         .toList();
   }
 
-  /** The version of the service with which each of those restores went on. */
+  /**
+   * For each of those restores, the earliest version of the service with which it or one before it
+   * went on, including those that it has undone.
+   */
   public static List<Integer> restoredVersions(Domains group, View first) {
-    return group.restored().stream()
-        .map(each -> Objects.requireNonNullElse(each.view(), first))
-        .filter(view -> view.rulesVersion() > RulesVersion.FIRST)
-        .map(View::serviceVersion)
-        .toList();
+    List<Integer> versions = new ArrayList<>();
+    for (Domains.Restored each : group.restored()) {
+      View view = Objects.requireNonNullElse(each.view(), first);
+      int before = (int) (fields(each) >> Short.SIZE);
+      if (view.rulesVersion() > RulesVersion.FIRST) {
+        versions.add(before == 0 ? view.serviceVersion() : Math.min(before, view.serviceVersion()));
+      }
+    }
+    return List.copyOf(versions);
   }
 }

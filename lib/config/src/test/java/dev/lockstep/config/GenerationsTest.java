@@ -2,7 +2,9 @@ package dev.lockstep.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.view.Domains;
+import dev.lockstep.protocol.view.Extensions;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import java.util.List;
@@ -14,7 +16,7 @@ class GenerationsTest {
   private static final Domains FOUNDED = CLUSTER.domains();
 
   private static Domains restored(Domains before, long after, int carried) {
-    return before.restoredAfter(after, Generations.newId(before.now(), carried));
+    return before.restoredAfter(after, Generations.newId(before, FIRST, carried));
   }
 
   @Test
@@ -34,6 +36,16 @@ class GenerationsTest {
     for (long instance = 1; instance < 30; instance++) {
       assertThat(Generations.nameOfRequests(now, instance)).isEqualTo(now.at(instance));
     }
+  }
+
+  @Test
+  void aRestoreRemembersTheVersionOfOneThatItUndoes() {
+    Digest id = Generations.newId(restored(FOUNDED, 20, 0), FIRST, 2);
+    Domains now = FOUNDED.restoredAfter(10, id);
+    View upgraded = FIRST.raisedTo(Extensions.ofService(3));
+    assertThat(Generations.restoredVersions(now, upgraded)).containsExactly(1);
+    assertThat(Generations.restoresUnderSecondRules(now, upgraded)).containsExactly(12L);
+    assertThat(Generations.restoredVersions(restored(FOUNDED, 10, 2), upgraded)).containsExactly(3);
   }
 
   @Test
@@ -69,7 +81,7 @@ class GenerationsTest {
     Domains now =
         new Domains(
             FOUNDED.founding(),
-            List.of(new Domains.Restored(10, Generations.newId(FOUNDED.now(), 2), next)));
+            List.of(new Domains.Restored(10, Generations.newId(FOUNDED, FIRST, 2), next)));
     assertThat(Generations.viewOfRequests(now, 10, FIRST, null)).isSameAs(FIRST);
     assertThat(Generations.viewOfRequests(now, 12, next, FIRST)).isSameAs(FIRST);
     assertThat(Generations.viewOfRequests(now, 13, next, FIRST)).isSameAs(next);

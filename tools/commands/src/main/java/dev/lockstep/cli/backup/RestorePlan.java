@@ -313,7 +313,9 @@ final class RestorePlan {
       unfinished.begin(target.cluster());
       record(target.cluster(), here);
     } else if (!resumes) {
-      Digest id = Generations.newId(target.cluster().domains().now(), carried.values().size());
+      Digest id =
+          Generations.newId(
+              target.cluster().domains(), target.cluster().view(), carried.values().size());
       ClusterConfig next =
           group.makeSuccessors(target, unfinished.begin(target.cluster()), durability);
       // After a switch, only the restore's own view tells replicas under which rules it happened.

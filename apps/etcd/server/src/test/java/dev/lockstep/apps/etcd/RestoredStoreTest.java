@@ -66,8 +66,8 @@ class RestoredStoreTest {
 
   @Test
   void anOlderBackupOfAStoreWithLongRevisionsGetsThemToo() {
-    TestHost host = new TestHost(Map.of()).restoredAfter(List.of(1L, 1L));
-    try (DirectStore store = new DirectStore(host.restoredInVersions(List.of(2, 3)))) {
+    TestHost host = new TestHost(Map.of()).restoredAfter(List.of(1L));
+    try (DirectStore store = new DirectStore(host.restoredInVersions(List.of(2)))) {
       store.contexts.upgrade(store.service, EtcdService.SHORT_JUMP_VERSION);
       put(store, "in the backup");
       assertThat(put(store, "restored")).isGreaterThan(1L << 49);

@@ -53,8 +53,7 @@ public final class EtcdService
 
   private final List<Long> restores;
 
-  /** Clients may hold the long revisions of an earlier restore, which an older backup lacks. */
-  private final boolean mayHaveLongRevisions;
+  private final List<Integer> restoredVersions;
 
   private final Supplier<Versions> versions;
   private StoreState state;
@@ -70,8 +69,7 @@ public final class EtcdService
   /** Called by the replica. */
   public EtcdService(ServiceHost host) {
     restores = host.restores();
-    mayHaveLongRevisions =
-        host.restoredVersions().stream().anyMatch(each -> each < SHORT_JUMP_VERSION);
+    restoredVersions = host.restoredVersions();
     versions = () -> host.isStoreOnDisk() ? new DiskVersions(host.store()) : new HeapVersions();
     state =
         new StoreState(
@@ -100,10 +98,14 @@ public final class EtcdService
     MessageContext first = contexts.get(0);
     state.keys.indexHeaders(first.serviceVersion() >= JUMPING_VERSION);
     if (first.serviceVersion() >= JUMPING_VERSION) {
-      state.afterRestores(
-          restores.stream().filter(after -> after < first.instance()).count(),
-          first.timestampMicros(),
-          first.serviceVersion() >= SHORT_JUMP_VERSION && !mayHaveLongRevisions);
+      long count = restores.stream().filter(after -> after < first.instance()).count();
+      // Clients may hold the long revisions of an earlier restore, which an older backup lacks.
+      boolean isShort =
+          first.serviceVersion() >= SHORT_JUMP_VERSION
+              && restoredVersions.stream()
+                  .limit(count)
+                  .allMatch(each -> each >= SHORT_JUMP_VERSION);
+      state.afterRestores(count, first.timestampMicros(), isShort);
     }
     long before = state.keys.revision();
     state.beginBatch(first.timestampMicros());
