@@ -57,7 +57,7 @@ public final class ResultChecker implements Observer {
   /** Requests of correct clients; absent until executed. */
   private final Map<Part, Executed> results = new HashMap<>();
 
-  /** How often a client asked for the same thing. */
+  /** How often a client asked for the same write. */
   private final Map<Asked, Integer> invocations = new HashMap<>();
 
   /** How often it was executed. */
@@ -166,7 +166,10 @@ public final class ResultChecker implements Observer {
 
   private void invoked(ClientId client, long call, boolean read, Bytes operation) {
     calls.put(call, new Call(client, read, operation));
-    invocations.merge(new Asked(client, operation), 1, Integer::sum);
+    // A client orders a read again if its result was evicted.
+    if (!read) {
+      invocations.merge(new Asked(client, operation), 1, Integer::sum);
+    }
   }
 
   /**
