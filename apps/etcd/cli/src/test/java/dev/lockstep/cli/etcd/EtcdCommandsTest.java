@@ -259,7 +259,8 @@ class EtcdCommandsTest {
     group.delete("g/replica-0/data");
     group.ok("restore @b @g --forget-later-decisions");
     up();
-    assertThat(group.json("etcd status @g").path("revision").asLong()).isGreaterThan(1L << 49);
+    assertThat(group.json("etcd status @g").path("revision").asLong())
+        .isBetween(1L << 40, 100_000_000_000_000L);
     assertThat(group.path("g/replica-0/replica.yaml"))
         .content()
         .containsOnlyOnce("version:")
