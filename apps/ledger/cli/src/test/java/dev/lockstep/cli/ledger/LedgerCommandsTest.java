@@ -92,7 +92,7 @@ class LedgerCommandsTest {
     Files.writeString(group.path("deed"), "a deed");
     assertThat(group.refused("ledger append @g @deed")).contains("ledger is full");
     assertThat(group.path("deed.tlog-proof")).doesNotExist();
-    assertThat(group.ok("status @g")).contains("of its 1024 bytes");
+    assertThat(group.run("status @g").out()).contains("of its 1024 bytes", "DEGRADED");
 
     assertThat(group.ok("kv @g get a")).startsWith("xxx");
     group.ok("ledger receipt @g 1 --out @receipt");
@@ -101,6 +101,7 @@ class LedgerCommandsTest {
     assertThat(group.refused("ledger quota @g 2")).contains("SIZE", "GiB");
     assertThat(group.refused("ledger quota @g 100B")).contains("already uses");
     assertThat(group.ok("ledger quota @g 1MiB")).contains("quota of 1 MiB");
+    group.ok("status @g");
     group.ok(put);
     group.ok("down @g");
     group.ok("up @g");
