@@ -16,7 +16,9 @@ from definitions import Step
 
 TAGS = {"slow": "slow & !release", "release": "release", "large": "slow & !release", "every": "any() | none()"}
 # Replicas inherit these. Most end before the second compiler has paid.
-JVM = ["-ea", "-Xmx1g", "-XX:+UseParallelGC", "-XX:TieredStopAtLevel=1", "-Dslf4j.internal.verbosity=ERROR"]
+# An assertion in the JDK's HTTP client fails on some responses of a real etcd.
+JVM = ["-ea", "-da:jdk...", "-Xmx1g", "-XX:+UseParallelGC", "-XX:TieredStopAtLevel=1"]
+JVM += ["-Dslf4j.internal.verbosity=ERROR"]
 
 
 @dataclass
