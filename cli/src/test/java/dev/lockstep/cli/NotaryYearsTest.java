@@ -43,7 +43,7 @@ class NotaryYearsTest extends GroupTest {
     restore("@b", "");
 
     assertThat(group.refused("notary commit @g" + spend(3, 2))).contains("notary resume");
-    assertThat(group.ok("status @g")).contains("notary resume");
+    assertThat(group.run("status @g").out()).contains("DEGRADED", "notary resume");
     assertThat(group.ok("notary resume @g --mirror @first --trust @first.yaml"))
         .contains("1 commit");
     assertThat(group.refused("notary commit @g" + spend(3, 2))).contains("is consumed");
