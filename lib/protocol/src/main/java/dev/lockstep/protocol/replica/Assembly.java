@@ -144,6 +144,7 @@ final class Assembly extends AllFacts {
             views,
             clock,
             peers,
+            regency,
             timeouts,
             rules.progress(),
             timing.statusPeriod(),

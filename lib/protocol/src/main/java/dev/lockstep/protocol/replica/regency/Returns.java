@@ -2,6 +2,7 @@ package dev.lockstep.protocol.replica.regency;
 
 import dev.lockstep.protocol.message.Signals;
 import dev.lockstep.protocol.replica.facts.Peers;
+import dev.lockstep.protocol.replica.facts.Regency;
 import dev.lockstep.protocol.replica.facts.Timeouts;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.rules.ProgressRule;
@@ -27,6 +28,7 @@ public final class Returns {
   private final ViewHistory views;
   private final Clock clock;
   private final Peers peers;
+  private final Regency regency;
   private final Timeouts timeouts;
   private final ProgressRule rule;
   private final long leastAbsence;
@@ -37,6 +39,7 @@ public final class Returns {
       ViewHistory views,
       Clock clock,
       Peers peers,
+      Regency regency,
       Timeouts timeouts,
       ProgressRule rule,
       long statusPeriod,
@@ -44,6 +47,7 @@ public final class Returns {
     this.views = views;
     this.clock = clock;
     this.peers = peers;
+    this.regency = regency;
     this.timeouts = timeouts;
     this.rule = rule;
     this.onBackOffEnded = onBackOffEnded;
@@ -61,7 +65,7 @@ public final class Returns {
     member.ableAt = clock.now();
     member.times = timeouts.progressAt() > member.countedAt ? 0 : member.times;
     if (timeouts.isDoubled()
-        && !timeouts.hasProgressed()
+        && !(regency.isSynced() && timeouts.hasProgressed())
         && rule.endsBackOff(absentFor, leastAbsence, member.times)) {
       member.times++;
       member.countedAt = clock.now();

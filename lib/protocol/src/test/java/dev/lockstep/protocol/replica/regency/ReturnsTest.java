@@ -17,7 +17,14 @@ class ReturnsTest {
   private final Timeouts timeouts = new Timeouts(facts.clock, () -> 4 * PERIOD, 6);
   private final Returns returns =
       new Returns(
-          facts.views, facts.clock, facts.peers, timeouts, ProgressRule.STANDARD, PERIOD, () -> {});
+          facts.views,
+          facts.clock,
+          facts.peers,
+          facts.regency,
+          timeouts,
+          ProgressRule.STANDARD,
+          PERIOD,
+          () -> {});
 
   private boolean endsBackOffAfter(int periods, long signals) {
     timeouts.onRegencyInstalled();
@@ -36,6 +43,18 @@ class ReturnsTest {
     assertThat(endsBackOffAfter(11, 0)).isFalse();
     timeouts.onProgress();
     assertThat(endsBackOffAfter(6, 0)).isTrue();
+  }
+
+  /** F107. */
+  @Test
+  void anOldDecisionThatTheMemberBringsDoesNotKeepTheBackOff() {
+    facts.regency.install(1);
+    timeouts.onRegencyInstalled();
+    timeouts.onRegencyInstalled();
+    facts.at(facts.clock.now() + 6 * PERIOD);
+    timeouts.onProgress();
+    returns.onHeard(1);
+    assertThat(timeouts.isDoubled()).isFalse();
   }
 
   @Test
