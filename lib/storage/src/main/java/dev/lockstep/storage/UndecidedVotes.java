@@ -40,16 +40,22 @@ final class UndecidedVotes {
         record instanceof Record.Wrote wrote
             ? wrote.instance()
             : record instanceof Record.Locked locked ? locked.instance() : 0;
-    if (instance >= next && instance < next + window) {
+    if (instance >= next) {
       List<Record> votes = byInstance.computeIfAbsent(instance, any -> new ArrayList<>());
       votes.removeIf(earlier -> supersedes(record, earlier));
       votes.add(record);
+      // Votes after a gap may follow another survivor's last decision. The newest window suffices.
+      long passed = byInstance.lastKey() - window;
+      byInstance.tailMap(next + window).keySet().removeIf(each -> each <= passed);
     }
   }
 
+  /** A vote for a bound value may lack requests that an earlier one has. */
   private static boolean supersedes(Record vote, Record earlier) {
     return vote instanceof Record.Wrote wrote
-        ? earlier instanceof Record.Wrote before && before.batch().equals(wrote.batch())
+        ? earlier instanceof Record.Wrote before
+            && before.batch().equals(wrote.batch())
+            && before.bodies().size() <= wrote.bodies().size()
         : earlier instanceof Record.Locked;
   }
 

@@ -131,6 +131,27 @@ class RestoredStateTest {
   }
 
   @Test
+  void aVoteAfterAGapInASurvivorsLogCounts() throws IOException {
+    Path furthest = survivor();
+    Record.Wrote late = wrote(8, 2, 10);
+    decisions.subList(2, decisions.size()).clear();
+
+    assertThat(choose(furthest, survivor(late)).values())
+        .map(CarriedValues.Value::batch)
+        .contains(late.batch());
+  }
+
+  @Test
+  void aLaterVoteWithoutTheRequestsDoesNotHideThem() throws IOException {
+    Record.Wrote full = wrote(6, 2, 10);
+    Path state = survivor(full, new Record.Wrote(6, 3, full.batch(), List.of()));
+
+    assertThat(choose(state).values())
+        .map(CarriedValues.Value::bodies)
+        .containsExactly(full.bodies());
+  }
+
+  @Test
   void oneSurvivorProvesAValueOnlyInCrashMode() throws IOException {
     Path state = survivor(wrote(6, 2, 10));
     assertThat(choose(state).unproven()).containsExactly(6L);
