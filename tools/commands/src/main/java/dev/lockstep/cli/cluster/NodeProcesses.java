@@ -4,6 +4,7 @@ import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
@@ -23,6 +24,16 @@ public interface NodeProcesses {
   /** Those of them that are no replicas. */
   default List<ProcessSpec> companions(Path clusterFolder) throws IOException {
     return List.of();
+  }
+
+  /**
+   * How long {@code roll} waits after it has restarted a process, so that clients are connected to
+   * it again before the next one stops.
+   *
+   * @param away from its stop until it was ready
+   */
+  default Duration pauseAfter(ProcessSpec process, Duration away) {
+    return Duration.ZERO;
   }
 
   /** The default of {@code --timeout} for a start. */

@@ -120,10 +120,23 @@ public final class RollCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     Duration patience = Duration.ofSeconds(timeout);
     for (ProcessSpec each : all) {
-      if (BackgroundProcesses.find(each).isPresent()
-          && !(processes.stop(each, patience) && processes.up(List.of(each), patience))) {
-        throw new CommandFailure(each.name() + " did not restart; the others were left alone");
+      if (BackgroundProcesses.find(each).isPresent()) {
+        long stoppedAt = System.nanoTime();
+        if (!processes.stop(each, patience) || !processes.up(List.of(each), patience)) {
+          throw new CommandFailure(each.name() + " did not restart; the others were left alone");
+        }
+        awaitClients(each, stoppedAt);
       }
+    }
+  }
+
+  /** Also after the last process: the roll of another machine may follow at once. */
+  private void awaitClients(ProcessSpec process, long stoppedAt) throws InterruptedException {
+    Duration away = Duration.ofNanos(System.nanoTime() - stoppedAt);
+    Duration pause = nodes.map(each -> each.pauseAfter(process, away)).orElse(Duration.ZERO);
+    if (!pause.isZero()) {
+      say("%s: waits %d s for its clients to connect again", process.name(), pause.toSeconds());
+      Thread.sleep(pause.toMillis());
     }
   }
 
@@ -194,6 +207,7 @@ public final class RollCommand implements Callable<Integer> {
           replica
               .service()
               .filter(each -> nodes.isEmpty() && !each.equals(chosen.get(replica.id()).named()));
+      long stoppedAt = System.nanoTime();
       if (!processes.stop(process, Duration.ofSeconds(timeout))) {
         throw new CommandFailure("replica " + replica.id() + " does not stop");
       }
@@ -208,6 +222,7 @@ public final class RollCommand implements Callable<Integer> {
                     : " did not become ready again")
                 + "; the others were left alone");
       }
+      awaitClients(process, stoppedAt);
       if (!hasCaughtUp(replica, before)) {
         throw new CommandFailure(
             ("replica %d restarted, but after %d s without progress it still lags or is not connected to all of"
