@@ -18,10 +18,15 @@ public enum RulesVersion {
   /**
    * A configuration must not depend on a retired node. Nodes serve blocks to signed requests only.
    */
-  V3(3);
+  V3(3),
+  /**
+   * Every node belongs to an organisation of every channel. A BFT channel cuts blocks after its
+   * {@code request_batch_max_interval}.
+   */
+  V4(4);
 
   /** The version that a new service starts with. */
-  public static final RulesVersion CURRENT = V3;
+  public static final RulesVersion CURRENT = V4;
 
   private final int number;
 
@@ -32,6 +37,11 @@ public enum RulesVersion {
   /** The value of {@code rules} in {@code fabric.yaml}. */
   public int number() {
     return number;
+  }
+
+  /** Whether this version has the rules that the other one added. */
+  public boolean includes(RulesVersion other) {
+    return number >= other.number;
   }
 
   /**

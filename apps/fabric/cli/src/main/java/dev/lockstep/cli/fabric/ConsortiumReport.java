@@ -41,7 +41,10 @@ record ConsortiumReport(Directory directory, Map<String, String> obstacles) {
     List<String> lines = new ArrayList<>();
     for (Directory.Node node : directory.nodes().values()) {
       if (node.role() == Directory.Role.JOINING) {
-        lines.add("The change waits for node " + node.id() + " to start and catch up.");
+        lines.add(
+            "The change waits for node "
+                + node.id()
+                + " to start and catch up. Every channel must have its organisation first.");
       }
     }
     obstacles.forEach(

@@ -9,6 +9,7 @@ import dev.lockstep.fabric.node.OrderingService;
 import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class FabricGroup implements GroupExtension, NodeProcesses {
   static final int START_SECONDS = 120;
+  private static final int MAX_REDIAL_SECONDS = 144;
+  private static final int CONNECT_SECONDS = 3;
 
   @Override
   public Optional<NodeProcesses> nodes() {
@@ -33,12 +36,12 @@ final class FabricGroup implements GroupExtension, NodeProcesses {
   @Override
   public List<String> restoreWarnings() {
     return List.of(
-        "The channels order nothing until 'lockstep fabric resume' has found the blocks after the backup. A channel that was added since needs 'lockstep fabric takeover'.");
+        "The channels order nothing until 'lockstep fabric resume' has found the blocks after the backup. A channel that was added since needs 'lockstep fabric takeover', and an unfinished change of nodes must be approved again.");
   }
 
   @Override
   public int serviceVersionAfterRestore() {
-    return OrderingService.PAUSING_VERSION;
+    return OrderingService.VIEW_FOLLOWING_VERSION;
   }
 
   @Override
@@ -77,5 +80,18 @@ final class FabricGroup implements GroupExtension, NodeProcesses {
   @Override
   public int startSeconds() {
     return START_SECONDS;
+  }
+
+  /**
+   * A gateway dials a lost frontend with gRPC's back-off, and needs three of four. The delay that
+   * follows an absence is at most about as long as that absence, and at most 120 s plus jitter.
+   */
+  @Override
+  public Duration pauseAfter(ProcessSpec process, Duration away) {
+    Path folder = process.logFile().resolveSibling("");
+    if (FabricFolder.isNode(folder) && !FabricFolder.hasFrontend(folder)) {
+      return Duration.ZERO;
+    }
+    return Duration.ofSeconds(Math.min(away.toSeconds(), MAX_REDIAL_SECONDS) + CONNECT_SECONDS);
   }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.cli.fabric;
 
+import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.Main;
 import dev.lockstep.fabric.consortium.Proposal;
 import dev.lockstep.fabric.folder.FabricFolder;
@@ -33,6 +34,9 @@ final class FabricRemoveCommand implements Callable<Integer> {
   @Option(names = "--channel", paramLabel = "NAME", required = true, description = "The channel.")
   private String channel;
 
+  @Option(names = "--withdraw", description = "Take back an approval that is still pending.")
+  private boolean withdraws;
+
   @Spec private CommandSpec spec;
 
   @Override
@@ -40,8 +44,17 @@ final class FabricRemoveCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     return Approvals.with(
         FabricFolder.open(directory),
-        operator ->
+        operator -> {
+          if (!withdraws) {
             Approvals.approve(
-                operator, new Proposal.RemoveChannel(channel), out, "The channel is removed."));
+                operator, new Proposal.RemoveChannel(channel), out, "The channel is removed.");
+          } else if (operator.withdrawRemoval(channel)) {
+            out.println("The approval is withdrawn.");
+            out.flush();
+          } else {
+            throw new CommandFailure(
+                "no node here has a pending approval to remove channel " + channel);
+          }
+        });
   }
 }

@@ -1,16 +1,22 @@
 package dev.lockstep.cli.fabric;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.Json;
+import dev.lockstep.cli.LocalReplicas;
 import dev.lockstep.cli.Main;
+import dev.lockstep.cli.Text;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.fabric.RulesVersion;
+import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.Operator;
 import dev.lockstep.fabric.node.Commands;
 import dev.lockstep.fabric.node.Commands.ChannelHeight;
+import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.ProcessSpec;
 import dev.lockstep.services.command.RefusedException;
 import java.io.IOException;
@@ -19,8 +25,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -78,6 +86,16 @@ final class FabricStatusCommand implements Callable<Integer> {
         }
       }
     }
+    warnings.addAll(warningsOfNodes(folder));
+    consortium.directory().pending().stream()
+        .filter(each -> each.action() == Directory.Action.REMOVE_CHANNEL)
+        .map(Directory.Approval::channel)
+        .distinct()
+        .forEach(
+            channel ->
+                warnings.add(
+                    "further approvals will end channel %s; 'lockstep fabric remove --withdraw' takes one back"
+                        .formatted(channel)));
     if (folder.file().rulesVersion() == RulesVersion.V2
         && consortium.directory().members().size() < consortium.directory().nodes().size()) {
       warnings.add(
@@ -116,6 +134,24 @@ final class FabricStatusCommand implements Callable<Integer> {
       out.flush();
     }
     return all ? 0 : NOT_ALL;
+  }
+
+  /** What the ordering service reports to {@code lockstep status}, once for all nodes here. */
+  private static Set<String> warningsOfNodes(FabricFolder folder) throws IOException {
+    Set<String> warnings = new LinkedHashSet<>();
+    for (Path node : folder.nodes()) {
+      JsonNode status =
+          LocalReplicas.isInUse(node)
+              ? AdminClient.status(ReplicaDirectory.openWithoutKeys(node)).statusOrNull()
+              : null;
+      for (JsonNode each : status == null ? List.<JsonNode>of() : status.path("conditions")) {
+        if (each.path("code").asText().equals("service_warning")) {
+          String remedy = each.path("remedy").asText().replaceFirst("\\.$", "");
+          warnings.add(Text.printable(each.path("message").asText() + ". " + remedy));
+        }
+      }
+    }
+    return warnings;
   }
 
   private static List<ChannelHeight> heights(ClientDirectory client) {

@@ -81,6 +81,13 @@ public record NodeParticipation(FabricNode node, Predicate<String> isServed)
 
   @Override
   public Outcome remove(String channel) throws IOException {
+    // In Fabric this only empties one orderer's ledger, and operators do it to one after the other.
+    if (node.consortium().heights().stream().anyMatch(each -> each.channel().equals(channel))) {
+      return new Outcome(
+          Outcome.Kind.REFUSED,
+          "every node serves every channel. To rebuild this node's ledger, stop the node and move its blocks/%s away. To end the channel on all nodes, use 'lockstep fabric remove'"
+              .formatted(channel));
+    }
     return node.propose(new Proposal.RemoveChannel(channel));
   }
 }

@@ -27,7 +27,9 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** Fabric's channel participation API. A join or a removal is this node's approval. */
+/**
+ * Fabric's channel participation API. A join is this node's approval, and a removal withdraws it.
+ */
 @NullMarked
 public final class ParticipationApi implements HttpEndpoint.Handler {
   private static final String CHANNELS = "/participation/v1/channels";

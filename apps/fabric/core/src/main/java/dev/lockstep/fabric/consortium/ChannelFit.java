@@ -68,12 +68,8 @@ public final class ChannelFit {
 
   /** Whether blocks can be made valid with the node that is joining, and not without it. */
   static boolean needsJoiner(ChannelConfig config, Directory directory) {
-    List<Node> active =
-        directory.nodes().values().stream()
-            .filter(node -> node.role() != Directory.Role.RETIRED)
-            .toList();
     return problemWithAll(config, directory.members()) != null
-        && problemWithAll(config, active) == null;
+        && problemWithAll(config, directory.present()) == null;
   }
 
   /**
@@ -82,8 +78,8 @@ public final class ChannelFit {
    */
   public static boolean needsRetired(ChannelConfig config, Directory directory) {
     List<Node> all = List.copyOf(directory.nodes().values());
-    List<Node> active = all.stream().filter(node -> node.role() != Directory.Role.RETIRED).toList();
-    return problemWithAll(config, active) != null && problemWithAll(config, all) == null;
+    return problemWithAll(config, directory.present()) != null
+        && problemWithAll(config, all) == null;
   }
 
   /** Whether the orderers' Admins policy holds if each node stands for an admin of its MSP. */

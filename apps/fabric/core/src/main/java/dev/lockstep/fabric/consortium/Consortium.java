@@ -115,6 +115,17 @@ public final class Consortium {
     approvals.removeIf(each -> each.action() == Action.RESUME_CHANNEL);
   }
 
+  /** Makes the nodes those of the view in which a restore continues. */
+  public void follow(View restored) {
+    SortedMap<Integer, Node> before = nodes.isEmpty() ? foundingNodes() : nodes;
+    SortedMap<Integer, Node> after = RestoredNodes.of(before, restored);
+    if (!after.equals(before)) {
+      nodes.putAll(after);
+      approvals.removeIf(
+          each -> each.channel().isEmpty() || restored.anyOrNull(each.node()) == null);
+    }
+  }
+
   public boolean isRemoved(String channel) {
     return removed.contains(channel);
   }
@@ -125,7 +136,7 @@ public final class Consortium {
   }
 
   /** Checks the signature, and records or carries out the proposal. */
-  public Outcome execute(SignedProposal signed) {
+  public Outcome execute(SignedProposal signed, RulesVersion rules) {
     SortedMap<Integer, Node> known = nodes.isEmpty() ? foundingNodes() : nodes;
     Node sender = known.get(signed.node());
     if (sender == null || sender.role() == Role.RETIRED) {
@@ -146,7 +157,8 @@ public final class Consortium {
           execute(
               sender,
               Proposal.decode(signed.proposal().array(), channels.wereRestored()),
-              signed.digest());
+              signed.digest(),
+              rules);
       completeChange();
       return outcome;
     } catch (RefusedException | dev.lockstep.services.command.RefusedException e) {
@@ -163,7 +175,8 @@ public final class Consortium {
     return all;
   }
 
-  private Outcome execute(Node sender, Proposal proposal, Digest digest) throws RefusedException {
+  private Outcome execute(Node sender, Proposal proposal, Digest digest, RulesVersion rules)
+      throws RefusedException {
     if (proposal instanceof Proposal.Register register) {
       return register(sender, register.record());
     }
@@ -177,7 +190,7 @@ public final class Consortium {
       return Outcome.refused("node " + sender.id() + " is still joining and cannot approve");
     }
     if (proposal instanceof Proposal.AddChannel add) {
-      return addChannel(sender, add, digest);
+      return addChannel(sender, add, digest, rules);
     }
     if (proposal instanceof Proposal.ResumeChannel resume) {
       return resumeChannel(sender, resume.end(), digest);
@@ -188,7 +201,7 @@ public final class Consortium {
     if (proposal instanceof Proposal.ChangeNodes change) {
       return changeNodes(sender, change, digest);
     }
-    return cancelChange(sender, digest);
+    return cancelChange(sender, digest, rules);
   }
 
   private Outcome register(Node sender, NodeRecord record) throws RefusedException {
@@ -207,7 +220,8 @@ public final class Consortium {
 
   // ---- channels -----------------------------------------------------------------------------
 
-  private Outcome addChannel(Node sender, Proposal.AddChannel add, Digest digest)
+  private Outcome addChannel(
+      Node sender, Proposal.AddChannel add, Digest digest, RulesVersion rules)
       throws RefusedException {
     Block block = configBlock(add);
     ChannelConfig config = ChannelConfig.ofBlock(block, RulesVersion.V2);
@@ -229,6 +243,9 @@ public final class Consortium {
       config = existing;
     } else {
       return Outcome.refused("a removed channel with another chain has the name " + id);
+    }
+    if (rules.includes(RulesVersion.V4)) {
+      require(Outsiders.refusalOfChannel(config, directory()));
     }
     List<Node> members = directory().members();
     String refusal = ChannelFit.problemWithAll(config, members);
@@ -260,7 +277,7 @@ public final class Consortium {
    * may if the organization runs a quorum of the nodes, and could approve the channel anyway. The
    * nodes of an earlier release have not registered, and count for every organization.
    */
-  public @Nullable String refusalOfAdmin(String mspId, ChannelConfig config) {
+  public @Nullable String refusalOfAdmin(String mspId, ChannelConfig config, RulesVersion rules) {
     List<Node> members =
         nodes.isEmpty() ? List.copyOf(foundingNodes().values()) : directory().members();
     long own =
@@ -274,6 +291,11 @@ public final class Consortium {
     if (own < members.size()
         && own < NodeSet.quorum(members.size(), NodeSet.faults(members.size()))) {
       return mspId + " does not run a quorum of the nodes, so their operators must approve";
+    }
+    String outsider =
+        rules.includes(RulesVersion.V4) ? Outsiders.refusalOfChannel(config, directory()) : null;
+    if (outsider != null) {
+      return outsider;
     }
     boolean registered =
         !members.isEmpty() && members.stream().allMatch(node -> node.record() != null);
@@ -405,7 +427,8 @@ public final class Consortium {
     return new Node(joiner.contact(), member.signingKey().raw(), Role.JOINING, 0, joiner.record());
   }
 
-  private Outcome cancelChange(Node sender, Digest digest) throws RefusedException {
+  private Outcome cancelChange(Node sender, Digest digest, RulesVersion rules)
+      throws RefusedException {
     Approval approval = new Approval(sender.id(), Action.CANCEL_CHANGE, "", digest, false);
     if (approvals.takeLate(approval)) {
       return Outcome.DONE;
@@ -417,12 +440,23 @@ public final class Consortium {
       return Outcome.refused("no change of nodes is in progress");
     }
     for (String id : channels.ids()) {
-      if (!removed.contains(id)
-          && ChannelFit.needsJoiner(Objects.requireNonNull(channels.config(id)), directory())) {
+      if (removed.contains(id)) {
+        continue;
+      }
+      ChannelConfig config = Objects.requireNonNull(channels.config(id));
+      if (ChannelFit.needsJoiner(config, directory())) {
         return Outcome.refused(
             "the BlockValidation policy of channel "
                 + id
                 + " needs the new node; update the channel first");
+      }
+      for (Node node : rules.includes(RulesVersion.V4) ? nodes.values() : List.<Node>of()) {
+        if (node.role() == Role.LEAVING
+            && node.record() != null
+            && !Outsiders.isKnown(config, node)) {
+          return Outcome.refused(
+              Outsiders.describe(node, config) + " and would stay; update the channel first");
+        }
       }
     }
     Outcome outcome = approvals.approve(approval, null);

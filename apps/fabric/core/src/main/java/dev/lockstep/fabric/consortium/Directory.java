@@ -102,6 +102,18 @@ public record Directory(
     return nodes.values().stream().filter(node -> node.role.isMember()).toList();
   }
 
+  /** The members and a node that is joining. */
+  public List<Node> present() {
+    return nodes.values().stream().filter(node -> node.role != Role.RETIRED).toList();
+  }
+
+  /** The same without a node that is joining. */
+  public Directory withoutJoiner() {
+    SortedMap<Integer, Node> rest = new TreeMap<>(nodes);
+    rest.values().removeIf(node -> node.role == Role.JOINING);
+    return new Directory(rest, approvals, takenOver, removed);
+  }
+
   /** The members after the change in progress. */
   public List<Node> nextMembers() {
     return nodes.values().stream()

@@ -22,7 +22,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import org.hyperledger.fabric.protos.msp.SerializedIdentity;
 
 /**
  * Makes the folder of an ordering service.
@@ -78,6 +81,9 @@ public record FabricInit(
       layouts.add(new NodeLayout(orderers.get(id), mspId, separate, clientRoots, durability));
       signers.add(layouts.get(id).signer());
     }
+    Map<Integer, ByteString> identities = new TreeMap<>();
+    signers.forEach(signer -> identities.put(identities.size(), signer.serialized()));
+    requireKnown(genesis, identities);
     ClusterKeys keys = ClusterKeys.generate(orderers.size());
     ClusterConfig cluster;
     try {
@@ -109,6 +115,23 @@ public record FabricInit(
     }
     writeFabricFile(path, genesis, nodes);
     return FabricFolder.open(path).warnings(genesis);
+  }
+
+  /** Refuses a channel that lacks the organisation of one of these nodes, which would store it. */
+  static void requireKnown(List<Path> genesis, Map<Integer, ByteString> nodes) throws IOException {
+    for (Path file : genesis) {
+      ChannelConfig config = FabricFile.configOf(file, FabricFile.readBlock(file));
+      for (Map.Entry<Integer, ByteString> node : nodes.entrySet()) {
+        if (config.msps().memberOrNull(node.getValue()) == null) {
+          throw new IOException(
+              "node %d (%s) is in no organisation of channel %s, and every node stores every channel; check its MSP id and certificate, or use another service for that channel"
+                  .formatted(
+                      node.getKey(),
+                      SerializedIdentity.parseFrom(node.getValue()).getMspid(),
+                      config.channelId()));
+        }
+      }
+    }
   }
 
   /**

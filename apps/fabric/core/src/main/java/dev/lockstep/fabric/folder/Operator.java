@@ -1,5 +1,6 @@
 package dev.lockstep.fabric.folder;
 
+import com.google.protobuf.ByteString;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ReplicaDirectory;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
+import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
 import org.jspecify.annotations.NullMarked;
 
@@ -32,9 +34,10 @@ public final class Operator implements AutoCloseable {
   /** Connects to the group as the folder's first client. */
   public Operator(FabricFolder folder) throws IOException {
     this.folder = folder;
+    RulesVersion rules = folder.file().rulesVersion();
     ClientDirectory first = ClientDirectory.open(folder.cluster().firstClient());
     proxy = ServiceProxy.builder(first.cluster(), first.credentials()).views(first.views()).build();
-    client = new ConsortiumClient(proxy, first.cluster().clusterDigest());
+    client = new ConsortiumClient(proxy, first.cluster().clusterDigest(), rules);
   }
 
   public ConsortiumClient group() {
@@ -53,6 +56,32 @@ public final class Operator implements AutoCloseable {
       data.add(node.resolve(NodeFile.read(node).data()));
     }
     KeptChains.requireContinued(client, data, channel, tip);
+  }
+
+  /** Has each member here withdraw its approval of a channel's removal. False if none gave one. */
+  public boolean withdrawRemoval(String channel) throws IOException {
+    Directory directory = directory();
+    boolean any = false;
+    for (ReplicaDirectory node : members()) {
+      int id = node.settings().id();
+      if (directory.pending().stream()
+          .anyMatch(
+              each ->
+                  each.node() == id
+                      && each.action() == Directory.Action.REMOVE_CHANNEL
+                      && each.channel().equals(channel))) {
+        any |= client.propose(id, node.credentials(), addition(directory, channel)).isAccepted();
+      }
+    }
+    return any;
+  }
+
+  /** The proposal that added a channel. Repeating it withdraws the approval of the removal. */
+  private Proposal addition(Directory directory, String channel) throws IOException {
+    byte[] initial = folder.file().genesis(folder.path()).get(channel);
+    ByteString block = ByteString.copyFrom(initial != null ? initial : client.genesis(channel));
+    BlockHeader header = Block.parseFrom(block).getHeader();
+    return new Proposal.AddChannel(block, directory.takenOver().getOrDefault(channel, header));
   }
 
   /** Has each member here approve. Returns the last answer, or the first that is no acceptance. */

@@ -1,5 +1,6 @@
 package dev.lockstep.fabric.folder;
 
+import com.google.protobuf.ByteString;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -55,6 +57,9 @@ public final class PublicFiles {
     } catch (IllegalArgumentException e) {
       throw new IOException("the nodes do not make a group: " + e.getMessage(), e);
     }
+    Map<Integer, ByteString> identities = new TreeMap<>();
+    cards.forEach(card -> identities.put(card.id(), card.record().identity()));
+    FabricInit.requireKnown(genesis, identities);
     createEmpty(out);
     List<FabricFile.Node> nodes = new ArrayList<>();
     for (NodeCard card : cards) {

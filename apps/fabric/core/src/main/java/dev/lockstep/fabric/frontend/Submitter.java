@@ -92,7 +92,7 @@ final class Submitter {
     Waiting waiting =
         new Waiting(
             envelope,
-            isConfig && newest == RulesVersion.V3 ? newest : rules,
+            isConfig && newest.includes(RulesVersion.V3) ? newest : rules,
             isConfig,
             new CompletableFuture<>());
     synchronized (queue) {

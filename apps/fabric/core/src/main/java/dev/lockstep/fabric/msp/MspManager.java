@@ -60,6 +60,11 @@ public final class MspManager {
     }
   }
 
+  /** Whether the channel has an organisation with this MSP id. */
+  public boolean has(String mspId) {
+    return msps.containsKey(mspId);
+  }
+
   /** The TLS roots and TLS intermediates of all organisations. */
   public List<X509Certificate> tlsAuthorities() {
     return msps.values().stream().flatMap(msp -> msp.tlsAuthorities().stream()).toList();

@@ -5,6 +5,7 @@ import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.block.BlockHeaders;
 import dev.lockstep.fabric.block.BlockSigner;
 import dev.lockstep.fabric.block.Blocks;
+import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.ledger.StoredBlock;
 import dev.lockstep.fabric.ledger.StoredConfigs;
@@ -195,6 +196,11 @@ final class BlockWriter implements AutoCloseable {
       store(channel, block);
       block = afterGap.remove(first.channel(), channel.next);
     }
+  }
+
+  /** The configuration at the end of a chain. */
+  ChannelConfig config(String id) {
+    return channels.get(id).signer.config();
   }
 
   /** Number of the next block that is missing here. */

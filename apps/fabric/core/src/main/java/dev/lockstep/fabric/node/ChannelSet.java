@@ -3,6 +3,7 @@ package dev.lockstep.fabric.node;
 import com.google.protobuf.ByteString;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.consortium.Consortium;
 import dev.lockstep.fabric.consortium.Directory;
@@ -11,12 +12,14 @@ import dev.lockstep.fabric.consortium.Outcome;
 import dev.lockstep.fabric.consortium.Proposal;
 import dev.lockstep.fabric.consortium.SignedProposal;
 import dev.lockstep.fabric.node.OrderingService.ChannelTip;
+import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.hyperledger.fabric.protos.common.Block;
@@ -49,6 +52,7 @@ final class ChannelSet implements Consortium.Channels {
   private boolean verified = true;
   private RestorePause pause = RestorePause.NONE;
   private volatile List<String> verifiedPaused = List.of();
+  private volatile Directory verifiedDirectory = Directory.EMPTY;
 
   ChannelSet(Map<String, Block> genesis, Founders founders, OrderingService.Listener listener)
       throws RefusedException {
@@ -67,6 +71,21 @@ final class ChannelSet implements Consortium.Channels {
   /** A channel's rules in the last verified state. For any thread. */
   @Nullable RulesAtConfig verifiedRules(String id) {
     return rules.get(id);
+  }
+
+  /** As of the last verified state. For any thread. */
+  Directory verifiedDirectory() {
+    return verifiedDirectory;
+  }
+
+  /** The configurations of the channels that are served, as of the last verified state. */
+  List<ChannelConfig> verifiedConfigs() {
+    Set<String> removed = verifiedDirectory.removed();
+    return new TreeMap<>(rules)
+        .values().stream()
+            .map(RulesAtConfig::config)
+            .filter(config -> !removed.contains(config.channelId()))
+            .toList();
   }
 
   /** A channel, even if it was removed. */
@@ -148,9 +167,9 @@ final class ChannelSet implements Consortium.Channels {
 
   // ---- the consortium -----------------------------------------------------------------------
 
-  Outcome propose(SignedProposal proposal) {
+  Outcome propose(SignedProposal proposal, RulesVersion version) {
     Directory before = consortium.directory();
-    Outcome outcome = consortium.execute(proposal);
+    Outcome outcome = consortium.execute(proposal, version);
     if (!consortium.directory().equals(before)) {
       reportDirectory();
     }
@@ -160,8 +179,9 @@ final class ChannelSet implements Consortium.Channels {
   private void reportDirectory() {
     if (verified) {
       verifiedPaused = paused();
+      verifiedDirectory = consortium.directory();
       listener.onPaused(verifiedPaused);
-      listener.onDirectory(consortium.directory());
+      listener.onDirectory(verifiedDirectory);
     }
   }
 
@@ -238,11 +258,15 @@ final class ChannelSet implements Consortium.Channels {
 
   // ---- restores -----------------------------------------------------------------------------
 
-  /** Pauses all channels, once for the restore of this instance. */
-  void onRestore(long instance) {
-    if (instance > pause.restore()) {
-      pause = new RestorePause(instance, List.copyOf(channels.keySet()));
+  /** Pauses all channels, once for this restore. */
+  void onRestore(Restore restore) {
+    if (restore.instance() > pause.restore()) {
+      pause = new RestorePause(restore.instance(), List.copyOf(channels.keySet()));
       consortium.forgetResumptions();
+      View view = restore.view();
+      if (view != null && view.serviceVersion() >= OrderingService.VIEW_FOLLOWING_VERSION) {
+        consortium.follow(view);
+      }
       reportDirectory();
     }
   }
@@ -330,8 +354,9 @@ final class ChannelSet implements Consortium.Channels {
   /** Brings the request verifier and the listener up to date with a verified state. */
   private void reportState() {
     rules.keySet().retainAll(channels.keySet());
-    reportDirectory();
     List<ChannelState> served = served();
+    served.forEach(state -> rules.put(state.id(), state.rules)); // a joining node is held to them
+    reportDirectory();
     served.forEach(this::reportChannel);
     for (OrderedBlock block : withheld.removeAll()) {
       if (!consortium.isRemoved(block.channel())) {

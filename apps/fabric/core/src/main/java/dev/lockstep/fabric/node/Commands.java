@@ -99,7 +99,7 @@ public final class Commands {
 
   static Opened open(byte[] command) throws RefusedException {
     ByteReader in = new ByteReader(command);
-    for (RulesVersion rules : List.of(RulesVersion.V2, RulesVersion.V3)) {
+    for (RulesVersion rules : List.of(RulesVersion.V2, RulesVersion.V3, RulesVersion.V4)) {
       byte[] prefix = prefix(rules);
       if (command.length >= prefix.length
           && Arrays.equals(command, 0, prefix.length, prefix, 0, prefix.length)) {
@@ -153,8 +153,8 @@ public final class Commands {
   }
 
   /** The command that submits a node's proposal. Its answer is an {@code Outcome}. */
-  static byte[] propose(SignedProposal proposal) {
-    return withRules(RulesVersion.V2, proposal.write(new ByteWriter().u8(PROPOSE)).toByteArray());
+  static byte[] propose(SignedProposal proposal, RulesVersion rules) {
+    return withRules(rules, proposal.write(new ByteWriter().u8(PROPOSE)).toByteArray());
   }
 
   /** The query for the consortium's {@code Directory}. */

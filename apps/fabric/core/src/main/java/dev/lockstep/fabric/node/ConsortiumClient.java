@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.crypto.ReplicaSigner;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.consortium.Outcome;
 import dev.lockstep.fabric.consortium.Proposal;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.hyperledger.fabric.protos.common.Envelope;
 import org.jspecify.annotations.NullMarked;
 
@@ -25,10 +28,18 @@ import org.jspecify.annotations.NullMarked;
  * IOException} with one sentence if the group gives no usable answer. Thread-safe.
  *
  * @param cluster the cluster's digest
+ * @param rules the newest version that all nodes can execute
  */
 @NullMarked
-public record ConsortiumClient(Invoker group, Digest cluster) {
+public record ConsortiumClient(Invoker group, Digest cluster, RulesVersion rules) {
   private static final int ATTEMPTS = 5;
+  private static final int REGISTRATION_POLLS = 50;
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** For a caller that only reads, or whose nodes have version 2 of the rules. */
+  public ConsortiumClient(Invoker group, Digest cluster) {
+    this(group, cluster, RulesVersion.V2);
+  }
 
   @FunctionalInterface
   private interface Decoder<T> {
@@ -42,6 +53,11 @@ public record ConsortiumClient(Invoker group, Digest cluster) {
   /** The channels that are served. */
   public List<Commands.ChannelHeight> heights() throws IOException {
     return await(group.invokeUnorderedAsync(Commands.heights()), Commands::readHeights);
+  }
+
+  /** The configuration block with which a channel was added; empty for an initial one. */
+  public byte[] genesis(String channel) throws IOException {
+    return await(group.invokeUnorderedAsync(Commands.genesis(channel)), reply -> reply);
   }
 
   /** For each channel that keeps a change of nodes from completing, the reason. */
@@ -61,23 +77,49 @@ public record ConsortiumClient(Invoker group, Digest cluster) {
 
   /** Submits one admin's request to add a channel. */
   public Commands.Verdict join(Envelope request) throws IOException {
+    awaitRegistrations();
+    byte[] command = Commands.join(request.toByteString());
     return await(
-        group.invokeOrderedAsync(Commands.join(request.toByteString())),
+        group.invokeOrderedAsync(Commands.withRules(rulesOr(RulesVersion.V1), command)),
         reply -> Commands.readVerdicts(reply, 1).get(0));
   }
 
   /** Signs a proposal as a node, and has it executed. */
   public Outcome propose(int node, ReplicaCredentials credentials, Proposal proposal)
       throws IOException {
+    boolean checksOutsiders =
+        proposal instanceof Proposal.AddChannel || proposal instanceof Proposal.CancelChange;
+    RulesVersion version = checksOutsiders ? rulesOr(RulesVersion.V2) : RulesVersion.V2;
+    if (proposal instanceof Proposal.AddChannel) {
+      awaitRegistrations();
+    }
     for (int attempt = 1; ; attempt++) {
       Directory.Node known = directory().nodes().get(node);
       long serial = known == null ? 1 : known.serial() + 1;
       SignedProposal signed =
           SignedProposal.of(cluster, node, serial, proposal, new ReplicaSigner(credentials));
-      Outcome outcome = await(group.invokeOrderedAsync(Commands.propose(signed)), Outcome::decode);
+      Outcome outcome =
+          await(group.invokeOrderedAsync(Commands.propose(signed, version)), Outcome::decode);
       if (outcome.kind() != Outcome.Kind.STALE || attempt == ATTEMPTS) {
         return outcome;
       }
+    }
+  }
+
+  private RulesVersion rulesOr(RulesVersion earlier) {
+    return rules.includes(RulesVersion.V4) ? rules : earlier;
+  }
+
+  /**
+   * A channel needs the organisations of all nodes, which register soon after their first start.
+   */
+  private void awaitRegistrations() throws IOException {
+    for (int poll = 0; rules.includes(RulesVersion.V4) && poll < REGISTRATION_POLLS; poll++) {
+      List<Directory.Node> nodes = directory().present();
+      if (!nodes.isEmpty() && nodes.stream().allMatch(node -> node.record() != null)) {
+        return;
+      }
+      LockSupport.parkNanos(POLL_NANOS);
     }
   }
 

@@ -2,25 +2,27 @@ package dev.lockstep.fabric.node;
 
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterConfig;
-import dev.lockstep.config.Generations;
 import dev.lockstep.config.KnownViews;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
+import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.consortium.Founders;
 import dev.lockstep.fabric.consortium.NodeRecord;
 import dev.lockstep.fabric.consortium.NodeSet;
 import dev.lockstep.fabric.consortium.Outcome;
 import dev.lockstep.fabric.consortium.Proposal;
+import dev.lockstep.fabric.follow.NodeIdentity;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.rpc.NodeLinks;
 import dev.lockstep.fabric.rpc.NodeReaders;
 import dev.lockstep.fabric.rpc.NodeServer;
 import dev.lockstep.network.TlsIdentity;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ServiceReplica;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,6 +34,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
 
@@ -110,12 +113,8 @@ public final class FabricNode implements AutoCloseable {
       }
       service =
           new OrderingService(
-              genesis,
-              Founders.of(settings.cluster),
-              Generations.restoresUnderSecondRules(
-                  settings.cluster.domains(), settings.cluster.view()),
-              channels);
-      readers = new NodeReaders(service::configOrNull);
+              genesis, Founders.of(settings.cluster), Restore.allOf(settings.cluster), channels);
+      readers = new NodeReaders(this::newestConfigOrNull);
       server =
           new NodeServer(
               settings.cluster,
@@ -137,6 +136,23 @@ public final class FabricNode implements AutoCloseable {
       throw e;
     }
     replica.whenStopped().thenAccept(failed::complete);
+  }
+
+  /** After a restore, and while the log is replayed, the stored chain is ahead of the state. */
+  private ChannelConfig newestConfigOrNull(String channel) {
+    ChannelConfig ofState = service.configOrNull(channel);
+    ChannelConfig ofChain = channels.config(channel);
+    return ofState == null || (ofChain != null && ofChain.sequence() > ofState.sequence())
+        ? ofChain
+        : ofState;
+  }
+
+  /** The directory may be older than the view for the same reasons. */
+  private List<NodeIdentity> nodesInView() {
+    View view = proxy.view();
+    return links.nodes().signers().stream()
+        .filter(node -> view.anyOrNull(node.node()) != null)
+        .toList();
   }
 
   private Ledger servedLedgerOrNull(String name) {
@@ -182,17 +198,20 @@ public final class FabricNode implements AutoCloseable {
     this.rules = rules;
     links = new NodeLinks(cluster, client, settings.identity, configured, id);
     channels.start(links);
-    if (rules == RulesVersion.V3) {
-      readers.allow(() -> links.nodes().signers());
+    proxy = ServiceProxy.builder(cluster, client).views(settings.views).build();
+    if (rules.includes(RulesVersion.V3)) {
+      readers.allow(this::nodesInView);
     } else {
       readers.allowAll();
     }
     service.admit(rules, () -> links.nodes().signers());
-    proxy = ServiceProxy.builder(cluster, client).views(settings.views).build();
     timers.start(proxy);
     if (rules != RulesVersion.V1) {
+      Predicate<Directory.Node> mayFollow =
+          rules.includes(RulesVersion.V4) ? service::isKnownToAll : node -> true;
       membership =
-          new Membership(id, cluster, settings.credentials, record, channels, links, proxy);
+          new Membership(
+              id, cluster, settings.credentials, record, channels, links, proxy, mayFollow);
       membership.start();
     }
   }
@@ -233,7 +252,7 @@ public final class FabricNode implements AutoCloseable {
 
   /** A client of the group with this node's identity. After the start. */
   public ConsortiumClient consortium() {
-    return new ConsortiumClient(proxy, settings.cluster.clusterDigest());
+    return new ConsortiumClient(proxy, settings.cluster.clusterDigest(), rules);
   }
 
   /** Asks the group for its directory. After the start. */

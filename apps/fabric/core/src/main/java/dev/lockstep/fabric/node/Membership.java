@@ -26,6 +26,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -52,6 +53,10 @@ final class Membership implements AutoCloseable {
   private final NodeLinks links;
   private final ConsortiumClient client;
   private final GroupManager manager;
+
+  /** Whether a node that joins may get the state and all later commands. */
+  private final Predicate<Directory.Node> mayFollow;
+
   private final ScheduledExecutorService thread;
 
   /** The heights that a joining node must reach; asked for once, since they keep growing. */
@@ -67,7 +72,9 @@ final class Membership implements AutoCloseable {
       NodeRecord record,
       NodeChannels channels,
       NodeLinks links,
-      ServiceProxy proxy) {
+      ServiceProxy proxy,
+      Predicate<Directory.Node> mayFollow) {
+    this.mayFollow = mayFollow;
     this.id = id;
     this.cluster = cluster;
     this.credentials = credentials;
@@ -152,7 +159,14 @@ final class Membership implements AutoCloseable {
             .flatMap(View::everybody)
             .map(View.Member::replica)
             .collect(Collectors.toSet());
-    return ViewPlan.next(channels.directory(), manager.view(), past);
+    Directory directory = channels.directory();
+    View view = manager.view();
+    boolean waits =
+        directory.present().stream()
+            .filter(node -> node.role() == Directory.Role.JOINING)
+            .anyMatch(node -> view.anyOrNull(node.id()) == null && !mayFollow.test(node));
+    // Without the joiner, the view may still have to follow an earlier change.
+    return ViewPlan.next(waits ? directory.withoutJoiner() : directory, view, past);
   }
 
   private void changeView() throws InterruptedException, TimeoutException {

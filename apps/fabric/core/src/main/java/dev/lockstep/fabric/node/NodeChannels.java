@@ -2,6 +2,7 @@ package dev.lockstep.fabric.node;
 
 import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.block.Blocks;
+import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.follow.CertifiedBlock;
 import dev.lockstep.fabric.follow.ChainFollower;
@@ -133,6 +134,11 @@ final class NodeChannels implements OrderingService.Listener, AutoCloseable {
 
   @Nullable Ledger ledger(String channel) {
     return ledgers.get(channel);
+  }
+
+  /** The configuration at the end of the stored chain; null if there is none. */
+  @Nullable ChannelConfig config(String channel) {
+    return ledgers.containsKey(channel) ? writer.config(channel) : null;
   }
 
   /** The height of the stored chain; 0 if there is none. */

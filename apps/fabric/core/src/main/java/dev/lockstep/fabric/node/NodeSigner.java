@@ -20,10 +20,12 @@ import org.jspecify.annotations.NullMarked;
 final class NodeSigner {
   private final SigningIdentity identity;
   private BlockSigner signer;
+  private volatile ChannelConfig config;
 
   /** Starts with the configuration that the next block is validated against. */
   NodeSigner(SigningIdentity identity, ChannelConfig config) {
     this.identity = identity;
+    this.config = config;
     signer = signerFor(identity, config);
   }
 
@@ -37,9 +39,16 @@ final class NodeSigner {
     BlockSigner current = signer;
     if (block.isConfig()) {
       Block whole = Blocks.assemble(block.header(), block.data(), block.lastConfig(), List.of());
-      signer = signerFor(identity, ChannelConfig.ofBlock(whole));
+      ChannelConfig after = ChannelConfig.ofBlock(whole);
+      signer = signerFor(identity, after);
+      config = after;
     }
     return current;
+  }
+
+  /** The configuration after the last block. For any thread. */
+  ChannelConfig config() {
+    return config;
   }
 
   static BlockSigner signerFor(SigningIdentity identity, ChannelConfig config) {

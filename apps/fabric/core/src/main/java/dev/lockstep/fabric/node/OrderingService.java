@@ -18,6 +18,7 @@ import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.consortium.ChannelFit;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.consortium.Founders;
+import dev.lockstep.fabric.consortium.Outsiders;
 import dev.lockstep.fabric.consortium.Proposal;
 import dev.lockstep.fabric.consortium.SignedProposal;
 import dev.lockstep.fabric.follow.NodeIdentity;
@@ -57,6 +58,9 @@ public final class OrderingService
    */
   public static final int PAUSING_VERSION = 2;
 
+  /** The service version from which a restore gives the directory the nodes of its view. */
+  public static final int VIEW_FOLLOWING_VERSION = 3;
+
   private static final String PAUSED =
       " is paused after a restore, until its operators run 'lockstep fabric resume'";
 
@@ -66,7 +70,7 @@ public final class OrderingService
   private final ChannelSet channels;
   private final CheckedEnvelopes checked = new CheckedEnvelopes(CHECKED_BYTES);
   private final Admission admission;
-  private final List<Long> restores;
+  private final List<Restore> restores;
 
   /** Takes what the service decides, from verified states only. On the service's thread. */
   public interface Listener {
@@ -131,9 +135,9 @@ public final class OrderingService
     this(genesis, founders, List.of(), listener);
   }
 
-  /** The same for a group with these {@link dev.lockstep.api.ServiceHost#restores}. */
+  /** The same for a group that was restored. */
   OrderingService(
-      Map<String, Block> genesis, Founders founders, List<Long> restores, Listener listener)
+      Map<String, Block> genesis, Founders founders, List<Restore> restores, Listener listener)
       throws RefusedException {
     this.restores = restores;
     channels = new ChannelSet(genesis, founders, listener);
@@ -148,21 +152,17 @@ public final class OrderingService
 
   @Override
   public int version() {
-    return PAUSING_VERSION;
+    return VIEW_FOLLOWING_VERSION;
   }
 
   @Override
   public List<ServiceCondition> conditions(Group group) {
-    List<String> paused = channels.verifiedPaused();
-    return paused.isEmpty()
-        ? List.of()
-        : List.of(
-            ServiceCondition.degraded(
-                (paused.size() == 1
-                        ? "channel " + paused.get(0)
-                        : "each of " + paused.size() + " channels")
-                    + " is paused after a restore",
-                "Have its operators run 'lockstep fabric resume'."));
+    return Conditions.of(channels, group.members());
+  }
+
+  /** Whether every channel has the node's organisation, in the last verified state. Any thread. */
+  boolean isKnownToAll(Directory.Node node) {
+    return channels.verifiedConfigs().stream().allMatch(config -> Outsiders.isKnown(config, node));
   }
 
   /** A channel's configuration in the last verified state. For any thread. */
@@ -194,7 +194,9 @@ public final class OrderingService
   @Override
   public byte[] executeOrdered(byte[] command, MessageContext context) {
     if (context.serviceVersion() >= PAUSING_VERSION) {
-      restores.stream().filter(each -> each < context.instance()).forEach(channels::onRestore);
+      restores.stream()
+          .filter(each -> each.instance() < context.instance())
+          .forEach(channels::onRestore);
     }
     channels.cutOverdue(context.timestampMicros());
     try {
@@ -212,7 +214,7 @@ public final class OrderingService
         case Commands.PROPOSE:
           return version == RulesVersion.V1
               ? new byte[0]
-              : channels.propose(SignedProposal.read(in)).encode();
+              : channels.propose(SignedProposal.read(in), version).encode();
         default:
           return version == RulesVersion.V1 ? new byte[0] : read(operation, in);
       }
@@ -338,7 +340,8 @@ public final class OrderingService
       String refusal =
           channels
               .consortium()
-              .refusalOfAdmin(SerializedIdentity.parseFrom(envelope.creator()).getMspid(), config);
+              .refusalOfAdmin(
+                  SerializedIdentity.parseFrom(envelope.creator()).getMspid(), config, version);
       if (refusal != null) {
         return Verdict.refused(Status.FORBIDDEN, refusal);
       }
@@ -366,8 +369,15 @@ public final class OrderingService
     } catch (RefusedException e) {
       return Verdict.refused(Status.BAD_REQUEST, e.getMessage());
     }
-    if (version == RulesVersion.V3
-        && ChannelFit.needsRetired(after.config(), channels.consortium().directory())) {
+    Directory directory = channels.consortium().directory();
+    String outsider =
+        version.includes(RulesVersion.V4)
+            ? Outsiders.refusalOfUpdate(channel.rules.config(), after.config(), directory)
+            : null;
+    if (outsider != null) {
+      return Verdict.refused(Status.BAD_REQUEST, outsider);
+    }
+    if (version.includes(RulesVersion.V3) && ChannelFit.needsRetired(after.config(), directory)) {
       return Verdict.refused(
           Status.BAD_REQUEST,
           "the BlockValidation policy needs a node that has left, or whose addition was cancelled");

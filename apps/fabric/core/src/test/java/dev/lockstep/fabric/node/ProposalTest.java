@@ -111,7 +111,8 @@ class ProposalTest extends ProposingNodes {
   void commandsThatEarlierReleasesAdmitLeaveTheirSnapshotFormat() throws Exception {
     byte[] empty = snapshot();
     byte[] wrapped =
-        Commands.propose(signed(0, new Proposal.Register(record(0, organizations.orderer(0)))));
+        Commands.propose(
+            signed(0, new Proposal.Register(record(0, organizations.orderer(0)))), rules);
     assertThat(execute(Arrays.copyOfRange(wrapped, 5, wrapped.length))).isEmpty();
     assertThat(execute(new byte[] {Commands.DIRECTORY})).isEmpty();
     assertThat(service.isValid(new UUID(1, 2), wrapped))

@@ -27,6 +27,7 @@ import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.sample.TestOrganizations;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.view.View;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.net.InetSocketAddress;
@@ -54,7 +55,7 @@ abstract class ProposingNodes {
 
   final List<String> told = new ArrayList<>();
   final List<OrderedBlock> blocks = new ArrayList<>();
-  final List<Long> restores = new ArrayList<>();
+  final List<Restore> restores = new ArrayList<>();
   RulesVersion rules = RulesVersion.V2;
   OrderingService service = service(true);
   long instance;
@@ -104,7 +105,7 @@ abstract class ProposingNodes {
   byte[] execute(byte[] command) {
     MessageContext.BatchContext batch =
         new MessageContext.BatchContext(
-            ++instance, 0, 0, NOW_MICROS + instance, 0, restores.isEmpty() ? 1 : 2);
+            ++instance, 0, 0, NOW_MICROS + instance, 0, restores.isEmpty() ? 1 : 3);
     return service.executeOrdered(
         command, new MessageContext(batch, new UUID(1, 2), 1, instance, 0));
   }
@@ -122,7 +123,7 @@ abstract class ProposingNodes {
   }
 
   Outcome submit(SignedProposal signed) throws Exception {
-    return Outcome.decode(execute(Commands.propose(signed)));
+    return Outcome.decode(execute(Commands.propose(signed, rules)));
   }
 
   Outcome propose(int node, Proposal proposal) throws Exception {
@@ -186,12 +187,15 @@ abstract class ProposingNodes {
     return broadcast(wrapped);
   }
 
+  static View.Member contact(int id) {
+    ReplicaCredentials keys = KEYS.get(id);
+    return Contact.toView(
+        new ClusterConfig.Member(id, "host", 1, 2, 1, keys.tlsPin(), keys.signingPublicKey()));
+  }
+
   Proposal joining(int leaving) throws Exception {
-    ReplicaCredentials keys = KEYS.get(4);
-    ClusterConfig.Member member =
-        new ClusterConfig.Member(4, "host", 1, 2, 1, keys.tlsPin(), keys.signingPublicKey());
     return new Proposal.ChangeNodes(
-        new Proposal.Joiner(Contact.toView(member), record(4, organizations.orderer(4))), leaving);
+        new Proposal.Joiner(contact(4), record(4, organizations.orderer(4))), leaving);
   }
 
   List<Role> roles() throws Exception {

@@ -24,7 +24,7 @@ class RestorePauseTest extends ProposingNodes {
   RestorePauseTest() throws Exception {}
 
   private void restore(byte[] backup) throws Exception {
-    restores.add(instance);
+    restores.add(new Restore(instance, null));
     service = service(true);
     service.restore(new ByteArrayInputStream(backup));
     instance += Duration.ofMinutes(1).toNanos() / 1000; // so that a waiting batch is overdue
