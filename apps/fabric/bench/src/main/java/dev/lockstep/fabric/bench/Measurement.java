@@ -2,6 +2,7 @@ package dev.lockstep.fabric.bench;
 
 import dev.lockstep.cli.Application;
 import dev.lockstep.cli.BackgroundProcesses;
+import dev.lockstep.fabric.config.ConsensusKind;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.load.Load;
 import dev.lockstep.fabric.msp.SigningIdentity;
@@ -23,6 +24,8 @@ import java.util.Objects;
  * @param streams on which envelopes are broadcast
  * @param window envelopes of a stream that may be unanswered
  * @param frontends to how many clients connect
+ * @param gatewayOrNull the channel's type, to submit as a peer's gateway does; null for long
+ *     streams
  */
 public record Measurement(
     Application application,
@@ -33,7 +36,31 @@ public record Measurement(
     int window,
     int frontends,
     int warmUpSeconds,
-    int seconds) {
+    int seconds,
+    ConsensusKind gatewayOrNull) {
+  /** With long streams. */
+  public Measurement(
+      Application application,
+      FabricFolder folder,
+      String channel,
+      SigningIdentity client,
+      int streams,
+      int window,
+      int frontends,
+      int warmUpSeconds,
+      int seconds) {
+    this(
+        application,
+        folder,
+        channel,
+        client,
+        streams,
+        window,
+        frontends,
+        warmUpSeconds,
+        seconds,
+        null);
+  }
 
   /**
    * Measures once.
@@ -73,7 +100,8 @@ public record Measurement(
                     window,
                     receivers,
                     warmUpSeconds,
-                    seconds))
+                    seconds,
+                    gatewayOrNull))
             .run(() -> cpu.add(cpuTime()));
     double cpuMicros = cpu.get(1).minus(cpu.get(0)).toNanos() / 1e3;
     Map<String, Object> row = new LinkedHashMap<>();

@@ -6,6 +6,7 @@ import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.bench.Measurement;
 import dev.lockstep.fabric.bench.ThroughputPlot;
+import dev.lockstep.fabric.config.ConsensusKind;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.msp.MspFolder;
 import dev.lockstep.fabric.msp.SigningIdentity;
@@ -101,6 +102,13 @@ final class FabricBenchCommand implements Callable<Integer> {
   private int frontends;
 
   @Option(
+      names = "--gateway",
+      paramLabel = "N",
+      description =
+          "Submit as a peer's gateway does, with N transactions in flight: a new stream for each, to all frontends here on a BFT channel, and else to one. Replaces --streams, --window and --frontends.")
+  private Integer gateway;
+
+  @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
       converter = Quantities.Seconds.class,
@@ -134,6 +142,17 @@ final class FabricBenchCommand implements Callable<Integer> {
     options.require("--streams", streams, 1, LoadOptions.MAX_STREAMS);
     options.require("--window", window, 1, Integer.MAX_VALUE);
     options.require("--frontends", frontends, 1, Integer.MAX_VALUE);
+    if (gateway != null) {
+      options.require("--gateway", gateway, 1, Integer.MAX_VALUE);
+      for (String other : List.of("--streams", "--window", "--frontends")) {
+        if (spec.commandLine().getParseResult().hasMatchedOption(other)) {
+          throw bad(other + " does not go with --gateway");
+        }
+      }
+      streams = 1;
+      window = gateway;
+      frontends = Integer.MAX_VALUE;
+    }
     FabricFolder folder = FabricFolder.open(directory);
     SigningIdentity client;
     try {
@@ -151,7 +170,8 @@ final class FabricBenchCommand implements Callable<Integer> {
             window,
             frontends,
             warmUp,
-            seconds);
+            seconds,
+            gateway == null ? null : kind(folder));
     List<Map<String, Object>> rows = new ArrayList<>();
     for (int size : sizes) {
       for (int each : receivers) {
@@ -170,6 +190,14 @@ final class FabricBenchCommand implements Callable<Integer> {
       ThroughputPlot.write(plot, "Channel " + channel, rows);
     }
     return 0;
+  }
+
+  private ConsensusKind kind(FabricFolder folder) throws IOException {
+    return folder
+        .storedChain(channel)
+        .orElseThrow(() -> bad("no node or frontend here has the channel " + channel))
+        .config()
+        .kind();
   }
 
   private ParameterException bad(String sentence) {

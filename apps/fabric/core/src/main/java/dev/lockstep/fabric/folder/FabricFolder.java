@@ -8,6 +8,7 @@ import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.consortium.NodeSet;
 import dev.lockstep.fabric.frontend.Frontend;
 import dev.lockstep.fabric.node.FabricNode;
+import dev.lockstep.fabric.takeover.ChainCopy;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -196,6 +197,27 @@ public record FabricFolder(Path path, ClusterDirectory cluster, FabricFile file)
       }
     }
     return listeners;
+  }
+
+  /** The folder of blocks of each node here. */
+  List<Path> nodeData() throws IOException {
+    List<Path> data = new ArrayList<>();
+    for (Path node : nodes()) {
+      data.add(node.resolve(NodeFile.read(node).data()));
+    }
+    return data;
+  }
+
+  /** The end of a channel's chain at the first node or frontend here that has it. */
+  public Optional<ChainCopy.Tip> storedChain(String channel) throws IOException {
+    List<Path> data = nodeData();
+    data.addAll(frontendData());
+    for (Path each : data) {
+      if (ChannelConfig.isChannelId(channel) && Files.exists(each.resolve(channel))) {
+        return Optional.of(ChainCopy.Tip.of(each.resolve(channel)));
+      }
+    }
+    return Optional.empty();
   }
 
   /** The folder of blocks of each frontend here. */

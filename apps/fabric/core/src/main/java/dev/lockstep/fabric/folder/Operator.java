@@ -52,9 +52,7 @@ public final class Operator implements AutoCloseable {
   /** See {@link KeptChains#requireContinued}. */
   public void requireContinued(String channel, BlockHeader tip) throws IOException {
     List<Path> data = new ArrayList<>(folder.frontendData());
-    for (Path node : folder.nodes()) {
-      data.add(node.resolve(NodeFile.read(node).data()));
-    }
+    data.addAll(folder.nodeData());
     KeptChains.requireContinued(client, data, channel, tip);
   }
 
@@ -125,8 +123,8 @@ public final class Operator implements AutoCloseable {
       throws IOException {
     ChainCopy.Tip tip = null;
     BlockSource from = source;
-    for (Path node : folder.nodes()) {
-      History history = new History(node.resolve(NodeFile.read(node).data()));
+    for (Path data : folder.nodeData()) {
+      History history = new History(data);
       tip = history.stage(channel, from, tip == null ? progress : number -> {});
       from = BlockFolders.open(history.staged(channel), channel);
     }

@@ -1,6 +1,7 @@
 package dev.lockstep.fabric.load;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.fabric.config.ConsensusKind;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.load.Latencies;
 import io.grpc.ManagedChannel;
@@ -13,12 +14,15 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 import org.hyperledger.fabric.protos.common.Envelope;
 import org.hyperledger.fabric.protos.common.Status;
@@ -52,6 +56,8 @@ public final class Load {
    * @param authorityOrNull PEM of the authority of the frontends' certificates; null without TLS
    * @param dataBytes of an envelope; around it are the client's certificate and signature
    * @param window envelopes of a stream that may be unanswered
+   * @param gatewayOrNull the channel's type, to submit as a peer's {@link Gateway} does. Streams
+   *     times window transactions are then in flight. Null for long streams
    */
   public record Settings(
       List<InetSocketAddress> frontends,
@@ -63,7 +69,34 @@ public final class Load {
       int window,
       int receivers,
       int warmUpSeconds,
-      int seconds) {}
+      int seconds,
+      ConsensusKind gatewayOrNull) {
+    /** With long streams. */
+    public Settings(
+        List<InetSocketAddress> frontends,
+        Path authorityOrNull,
+        String channel,
+        SigningIdentity client,
+        int dataBytes,
+        int streams,
+        int window,
+        int receivers,
+        int warmUpSeconds,
+        int seconds) {
+      this(
+          frontends,
+          authorityOrNull,
+          channel,
+          client,
+          dataBytes,
+          streams,
+          window,
+          receivers,
+          warmUpSeconds,
+          seconds,
+          null);
+    }
+  }
 
   /**
    * What came of it.
@@ -95,9 +128,12 @@ public final class Load {
         receive(connect(i), make.nextBlocks(), i == 0);
       }
       List<Thread> senders = new ArrayList<>();
+      Gateway gateway = settings.gatewayOrNull == null ? null : gateway();
       for (int i = 0; i < settings.streams; i++) {
-        ManagedChannel connection = connect(i);
-        Thread sender = new Thread(() -> send(connection, make), "load-" + i);
+        ManagedChannel connection = gateway == null ? connect(i) : null;
+        Runnable work =
+            gateway == null ? () -> send(connection, make) : () -> submit(gateway, make);
+        Thread sender = new Thread(work, "load-" + i);
         senders.add(sender);
         sender.start();
       }
@@ -189,13 +225,43 @@ public final class Load {
                     fail("a stream was ended by the frontend");
                   }
                 });
+    produce(make, room, requests::onNext);
+  }
+
+  private Gateway gateway() throws IOException {
+    Map<String, ManagedChannel> endpoints = new HashMap<>();
+    for (int i = 0; i < settings.frontends.size(); i++) {
+      endpoints.put(settings.frontends.get(i).toString(), connect(i));
+    }
+    return new Gateway(settings.gatewayOrNull, List.copyOf(endpoints.keySet()), endpoints::get);
+  }
+
+  private void submit(Gateway gateway, Envelopes make) {
+    Semaphore room = new Semaphore(settings.window);
+    produce(
+        make,
+        room,
+        envelope ->
+            gateway
+                .submit(envelope)
+                .whenComplete(
+                    (done, error) -> {
+                      if (error != null) {
+                        Throwable cause = error.getCause() == null ? error : error.getCause();
+                        fail("a submission ended in " + cause.getMessage());
+                      }
+                      room.release();
+                    }));
+  }
+
+  private void produce(Envelopes make, Semaphore room, Consumer<Envelope> sender) {
     try {
       while (!over) {
         room.acquire();
         long number = numbers.incrementAndGet();
         Envelope envelope = make.message(number, settings.dataBytes);
         sentNanos.put(number, System.nanoTime());
-        requests.onNext(envelope);
+        sender.accept(envelope);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -6,6 +6,7 @@ import dev.lockstep.fabric.block.BlockHeaders;
 import dev.lockstep.fabric.block.Blocks;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.ledger.Ledger;
+import dev.lockstep.fabric.ledger.LedgerReader;
 import dev.lockstep.fabric.ledger.StoredBlock;
 import dev.lockstep.fabric.verify.BlockVerifier;
 import dev.lockstep.fabric.verify.BlockViolation;
@@ -38,7 +39,31 @@ public final class ChainCopy {
    *
    * @param configBlock the newest configuration block
    */
-  public record Tip(BlockHeader header, Block configBlock, ChannelConfig config) {}
+  public record Tip(BlockHeader header, Block configBlock, ChannelConfig config) {
+    /** Reads it from a folder of blocks, which may be in use. Nothing is verified. */
+    public static Tip of(Path folder) throws IOException {
+      StoredBlock[] last = new StoredBlock[2];
+      LedgerReader.read(
+          folder,
+          block -> {
+            last[0] = block;
+            last[1] = block.config() || block.number() == 0 ? block : last[1];
+          });
+      if (last[0] == null) {
+        throw new IOException(folder + " holds no block");
+      }
+      return of(Block.parseFrom(last[0].bytes()).getHeader(), Block.parseFrom(last[1].bytes()));
+    }
+
+    /** Loads the configuration. */
+    public static Tip of(BlockHeader header, Block configBlock) throws IOException {
+      try {
+        return new Tip(header, configBlock, ChannelConfig.ofBlock(configBlock));
+      } catch (RefusedException e) {
+        throw new IOException("the newest configuration cannot be used: " + e.getMessage(), e);
+      }
+    }
+  }
 
   private ChainCopy(String channel, Path folder, LongConsumer progress) {
     this.channel = channel;
