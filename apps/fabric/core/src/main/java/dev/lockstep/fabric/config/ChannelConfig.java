@@ -213,6 +213,21 @@ public final class ChannelConfig {
     return orderer.batch();
   }
 
+  /** Whether it is of type BFT, with a {@code request_batch_max_interval} that can be read. */
+  public boolean hasBatchInterval() {
+    return orderer.intervalMicros() > 0;
+  }
+
+  /**
+   * How long the first envelope of a block waits for others. SmartBFT goes by its own interval and
+   * ignores BatchTimeout. Commands of earlier rules still cut by BatchTimeout, so the shorter wins.
+   */
+  public long batchTimeoutMicros(RulesVersion rules) {
+    return rules.includes(RulesVersion.V4) && hasBatchInterval()
+        ? Math.min(orderer.intervalMicros(), batch().timeoutMicros())
+        : batch().timeoutMicros();
+  }
+
   /** The consenters of a channel of type BFT; else none. */
   public List<Consenter> consenters() {
     return orderer.consenters();

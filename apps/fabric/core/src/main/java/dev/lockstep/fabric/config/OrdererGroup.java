@@ -1,5 +1,6 @@
 package dev.lockstep.fabric.config;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import dev.lockstep.fabric.RefusedException;
@@ -19,6 +20,7 @@ import org.hyperledger.fabric.protos.orderer.BatchSize;
 import org.hyperledger.fabric.protos.orderer.BatchTimeout;
 import org.hyperledger.fabric.protos.orderer.ChannelRestrictions;
 import org.hyperledger.fabric.protos.orderer.ConsensusType;
+import org.hyperledger.fabric.protos.orderer.smartbft.Options;
 
 /**
  * What the orderer group says.
@@ -26,6 +28,8 @@ import org.hyperledger.fabric.protos.orderer.ConsensusType;
  * @param kind what peers take the service for
  * @param isInMaintenance whether only organisations of orderers may use the channel
  * @param batch how blocks are cut
+ * @param intervalMicros with type BFT, the {@code request_batch_max_interval}; negative if there is
+ *     none that can be read
  * @param consenters with type BFT those who sign blocks, at least one
  * @param endpoints of the orderers of all organisations
  * @param organizations those of the orderers by name
@@ -34,6 +38,7 @@ record OrdererGroup(
     ConsensusKind kind,
     boolean isInMaintenance,
     BatchLimits batch,
+    long intervalMicros,
     List<Consenter> consenters,
     List<String> endpoints,
     Map<String, ConfigGroup> organizations) {
@@ -73,9 +78,19 @@ record OrdererGroup(
         kind,
         type.getState() == ConsensusType.State.STATE_MAINTENANCE,
         batch(values),
+        kind == ConsensusKind.BFT ? interval(type) : -1,
         kind == ConsensusKind.BFT ? consenters(values) : List.of(),
         endpoints(organizations),
         organizations);
+  }
+
+  private static long interval(ConsensusType type) {
+    try {
+      return Durations.microsOrMinusOne(
+          Options.parseFrom(type.getMetadata()).getRequestBatchMaxInterval());
+    } catch (InvalidProtocolBufferException e) {
+      return -1; // peers do not read it, so such a configuration must load
+    }
   }
 
   private static ConsensusKind kind(String type) throws RefusedException {

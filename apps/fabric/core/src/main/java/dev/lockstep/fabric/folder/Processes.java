@@ -14,6 +14,7 @@ import dev.lockstep.fabric.frontend.Frontend;
 import dev.lockstep.fabric.msp.MspFolder;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.node.FabricNode;
+import dev.lockstep.fabric.node.KnownEnvelopes;
 import dev.lockstep.fabric.node.RetiredNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -70,7 +71,9 @@ public final class Processes {
           fabric.rulesVersion(),
           record);
       if (settings.frontend() != null) {
-        frontend = openFrontend(folder.resolve(settings.frontend()), environment, id);
+        frontend =
+            openFrontend(
+                folder.resolve(settings.frontend()), environment, id, node.knownEnvelopes());
         node.attach(frontend::ledgerOrNull, frontend::refresh);
       }
       Optional<Frontend> inside = Optional.ofNullable(frontend);
@@ -103,7 +106,7 @@ public final class Processes {
   /** Opens a frontend like {@code DIR/frontend-0}, which does not serve yet. */
   public static RunningFrontend startFrontend(Path folder, OrdererEnvironment environment)
       throws IOException {
-    Frontend frontend = openFrontend(folder, environment, -1);
+    Frontend frontend = openFrontend(folder, environment, -1, new KnownEnvelopes(false));
     RunningFrontend running = new RunningFrontend(frontend, new Endpoints(folder));
     try {
       running
@@ -118,7 +121,8 @@ public final class Processes {
     }
   }
 
-  private static Frontend openFrontend(Path folder, OrdererEnvironment environment, int near)
+  private static Frontend openFrontend(
+      Path folder, OrdererEnvironment environment, int near, KnownEnvelopes envelopes)
       throws IOException {
     FrontendFile settings = environment.apply(FrontendFile.read(folder));
     Path shared = folder.resolve(settings.fabric()).normalize();
@@ -139,7 +143,8 @@ public final class Processes {
             new InetSocketAddress(listen.getHostString(), listen.getPort()),
             bytes(folder, settings.tlsCertificate()),
             bytes(folder, settings.tlsKey()),
-            FabricFolder.roots(folder, settings.tlsClientRoots())));
+            FabricFolder.roots(folder, settings.tlsClientRoots())),
+        envelopes);
   }
 
   /** The certificates that the process of a node's or frontend's folder depends on. */

@@ -1,5 +1,6 @@
 package dev.lockstep.fabric.frontend;
 
+import com.google.protobuf.ByteString;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.KnownViews;
@@ -12,7 +13,10 @@ import dev.lockstep.fabric.deliver.DeliverService;
 import dev.lockstep.fabric.follow.ChainFollower;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.msp.SigningIdentity;
+import dev.lockstep.fabric.node.Commands.Verdict;
+import dev.lockstep.fabric.node.KnownEnvelopes;
 import dev.lockstep.fabric.rpc.NodeLinks;
+import dev.lockstep.protocol.bytes.Digest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -26,6 +30,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +56,8 @@ public final class Frontend implements AutoCloseable {
 
   private final ServiceProxy proxy;
   private final DeliverService deliver;
-  private final Orders orders;
+  private final KnownEnvelopes envelopes;
+  private final CopyFilter copies;
   private final Settings settings;
   private volatile FrontendServer server;
   private final CompletableFuture<String> failed = new CompletableFuture<>();
@@ -93,6 +99,12 @@ public final class Frontend implements AutoCloseable {
    * @throws IOException if a folder will not do
    */
   public Frontend(Settings settings) throws IOException {
+    this(settings, new KnownEnvelopes(false));
+  }
+
+  /** The same in the process of a node, which shares what it knows of envelopes. */
+  public Frontend(Settings settings, KnownEnvelopes envelopes) throws IOException {
+    this.envelopes = envelopes;
     this.settings = settings;
     ClusterConfig cluster = settings.cluster;
     executor =
@@ -115,13 +127,22 @@ public final class Frontend implements AutoCloseable {
       deliver.reportTo(metrics);
       links = new NodeLinks(cluster, settings.client, settings.identity, settings.nodes, -1);
       catalog = new ChannelCatalog(settings, proxy, links, new Chains());
-      orders =
+      Orders orders =
           new Orders(
               this::servedOrNull,
               new SignatureChecks(executor),
               new Submitter(proxy, cluster.limits().requestBytes(), settings.rules),
               settings.identity,
-              () -> links.nodes().signers());
+              () -> links.nodes().signers(),
+              envelopes);
+      copies =
+          new CopyFilter(
+              this::configOrNull,
+              envelopes,
+              () -> CopyFilter.Seats.of(links.nodes(), settings.identity.serialized()),
+              orders::take,
+              executor,
+              System::nanoTime);
       catalog.start();
       // Ends the streams of channels that are no longer current.
       executor.scheduleWithFixedDelay(
@@ -164,6 +185,9 @@ public final class Frontend implements AutoCloseable {
           }
         }
         if (channel != null) {
+          if (!envelopes.hasNode()) {
+            channel.onMessages(each -> envelopes.onOrdered(Digest.hash(each.toByteArray())));
+          }
           channels.put(ledger.channel(), channel);
           if (following) {
             follow(channel);
@@ -257,6 +281,11 @@ public final class Frontend implements AutoCloseable {
     deliver.review();
   }
 
+  private ChannelConfig configOrNull(String channel) {
+    FrontendChannel served = servedOrNull(channel);
+    return served == null ? null : served.config();
+  }
+
   private FrontendChannel servedOrNull(String channel) {
     return catalog.isRemoved(channel) ? null : channels.get(channel);
   }
@@ -309,7 +338,10 @@ public final class Frontend implements AutoCloseable {
             settings.listen,
             tls,
             this::configs,
-            envelope -> metrics.broadcast(envelope, orders::take),
+            () -> {
+              Function<ByteString, CompletableFuture<Verdict>> stream = copies.openStream();
+              return envelope -> metrics.broadcast(envelope, stream);
+            },
             deliver,
             executor);
   }

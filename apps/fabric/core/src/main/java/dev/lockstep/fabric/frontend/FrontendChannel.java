@@ -1,9 +1,11 @@
 package dev.lockstep.fabric.frontend;
 
+import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.block.BlockHeaders;
 import dev.lockstep.fabric.block.Blocks;
 import dev.lockstep.fabric.config.ChannelConfig;
+import dev.lockstep.fabric.config.ConsensusKind;
 import dev.lockstep.fabric.follow.BlockPolicy;
 import dev.lockstep.fabric.follow.BorrowedSignatures;
 import dev.lockstep.fabric.follow.CertifiedBlock;
@@ -15,6 +17,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
@@ -50,6 +53,7 @@ final class FrontendChannel implements ChainFollower.Target {
   private volatile CompletableFuture<Void> blocked = new CompletableFuture<>();
 
   private final AppliedUpdates updates = new AppliedUpdates();
+  private volatile Consumer<ByteString> onMessage = envelope -> {};
 
   /**
    * With the configuration at the end of the chain.
@@ -84,6 +88,11 @@ final class FrontendChannel implements ChainFollower.Target {
       return CompletableFuture.completedFuture(null);
     }
     return nextConfig.thenCompose(any -> whenAt(sequence));
+  }
+
+  /** Names who gets each message of a BFT channel's further blocks. */
+  void onMessages(Consumer<ByteString> watcher) {
+    onMessage = watcher;
   }
 
   AppliedUpdates updates() {
@@ -185,6 +194,9 @@ final class FrontendChannel implements ChainFollower.Target {
     blocked = new CompletableFuture<>();
     ledger.append(certified.stored());
     borrowed.onStored(header.getNumber());
+    if (!isConfig && config.kind() == ConsensusKind.BFT) {
+      certified.data().forEach(onMessage);
+    }
     if (header.getNumber() % MARK_BLOCKS == 0) {
       StoredSignatures.markChecked(ledger);
     }

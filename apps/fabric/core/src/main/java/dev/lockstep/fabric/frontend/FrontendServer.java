@@ -51,13 +51,14 @@ final class FrontendServer implements AutoCloseable {
    * @param address port 0 for any free one
    * @param tls without, nothing is protected
    * @param channels the current configuration of each channel
+   * @param orders gives what takes the envelopes of a new Broadcast stream
    * @throws IOException if the port cannot be bound, or the certificates are of no use
    */
   FrontendServer(
       InetSocketAddress address,
       Optional<Tls> tls,
       Supplier<List<ChannelConfig>> channels,
-      Function<ByteString, CompletableFuture<Verdict>> orders,
+      Supplier<Function<ByteString, CompletableFuture<Verdict>>> orders,
       DeliverService deliver,
       Executor executor)
       throws IOException {
@@ -70,7 +71,9 @@ final class FrontendServer implements AutoCloseable {
                     responses -> {
                       BroadcastStream stream =
                           new BroadcastStream(
-                              (ServerCallStreamObserver<byte[]>) responses, orders, broadcastBytes);
+                              (ServerCallStreamObserver<byte[]>) responses,
+                              orders.get(),
+                              broadcastBytes);
                       stream.begin();
                       return stream;
                     }))

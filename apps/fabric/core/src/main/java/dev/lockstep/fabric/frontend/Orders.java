@@ -12,6 +12,8 @@ import dev.lockstep.fabric.config.ConfigEnvelopes;
 import dev.lockstep.fabric.follow.NodeIdentity;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.node.Commands.Verdict;
+import dev.lockstep.fabric.node.KnownEnvelopes;
+import dev.lockstep.fabric.node.ParsedEnvelope;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +38,7 @@ final class Orders {
   private final SignatureChecks signatures;
   private final Submitter submitter;
   private final SigningIdentity identity;
+  private final KnownEnvelopes envelopes;
   private final Supplier<List<NodeIdentity>> nodes;
 
   /**
@@ -48,7 +51,9 @@ final class Orders {
       SignatureChecks signatures,
       Submitter submitter,
       SigningIdentity identity,
-      Supplier<List<NodeIdentity>> nodes) {
+      Supplier<List<NodeIdentity>> nodes,
+      KnownEnvelopes envelopes) {
+    this.envelopes = envelopes;
     this.channels = channels;
     this.signatures = signatures;
     this.submitter = submitter;
@@ -69,8 +74,24 @@ final class Orders {
       return refused(Status.BAD_REQUEST, "the message is no envelope");
     }
     return signatures.check(
-        () -> BroadcastRules.isSigned(envelope, this::configOrNull),
-        signed -> take(bytes, envelope, signed, CONFIG_ATTEMPTS));
+        () -> isSigned(bytes, envelope), signed -> take(bytes, envelope, signed, CONFIG_ATTEMPTS));
+  }
+
+  private boolean isSigned(ByteString bytes, Envelope envelope) {
+    ParsedEnvelope parsed;
+    try {
+      parsed = ParsedEnvelope.of(bytes.toByteArray());
+    } catch (RefusedException e) {
+      return false;
+    }
+    if (envelopes.isSigned(parsed.digest())) {
+      return true;
+    }
+    boolean signed = BroadcastRules.isSigned(envelope, this::configOrNull);
+    if (signed && parsed.isMessage()) {
+      envelopes.onSigned(parsed);
+    }
+    return signed;
   }
 
   private CompletableFuture<Verdict> take(

@@ -33,17 +33,17 @@ final class Admission implements RequestVerifier {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
   private final Function<String, @Nullable RulesAtConfig> channels;
-  private final CheckedEnvelopes checked;
+  private final KnownEnvelopes known;
   private volatile RulesVersion newest = RulesVersion.V1;
   private volatile Supplier<List<NodeIdentity>> nodes = List::of;
 
   /**
    * @param channels the rules of a channel in the last verified state
-   * @param checked receives the envelopes whose signatures are valid
+   * @param known receives the envelopes whose signatures are valid
    */
-  Admission(Function<String, @Nullable RulesAtConfig> channels, CheckedEnvelopes checked) {
+  Admission(Function<String, @Nullable RulesAtConfig> channels, KnownEnvelopes known) {
     this.channels = channels;
-    this.checked = checked;
+    this.known = known;
   }
 
   /** See {@link OrderingService#admit}. */
@@ -102,7 +102,7 @@ final class Admission implements RequestVerifier {
 
   /** Verifies in parallel the signatures of a command that came from the log or another node. */
   void verifyAhead(List<byte[]> submissions) {
-    if (submissions.size() < 2 || checked.contains(Digest.hash(submissions.get(0)))) {
+    if (submissions.size() < 2 || known.isSigned(Digest.hash(submissions.get(0)))) {
       return;
     }
     try {
@@ -125,13 +125,13 @@ final class Admission implements RequestVerifier {
     RulesAtConfig channel = channels.apply(envelope.channel());
     Identity member =
         channel == null ? null : channel.config().msps().memberOrNull(envelope.creator());
-    if (member == null || checked.contains(envelope.digest())) {
+    if (member == null || known.isSigned(envelope.digest())) {
       return true;
     }
     if (!member.hasSigned(envelope.envelope())) {
       return false;
     }
-    checked.put(envelope);
+    known.onSigned(envelope);
     return true;
   }
 }

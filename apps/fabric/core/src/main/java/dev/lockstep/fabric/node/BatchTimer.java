@@ -1,6 +1,7 @@
 package dev.lockstep.fabric.node;
 
 import dev.lockstep.api.Invoker;
+import dev.lockstep.fabric.RulesVersion;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
@@ -29,6 +30,9 @@ final class BatchTimer implements AutoCloseable {
   private boolean scheduled;
   private long nextLookNanos;
   private boolean asking;
+  private RulesVersion rules = RulesVersion.V1;
+  private boolean lastFailed;
+
   private boolean closed;
 
   BatchTimer(int self, int nodes, ScheduledExecutorService executor) {
@@ -42,8 +46,10 @@ final class BatchTimer implements AutoCloseable {
    * again what it executed before.
    *
    * @param group with an identity of this node's own
+   * @param newest the newest version of the rules that all nodes can execute
    */
-  synchronized void start(Invoker group) {
+  synchronized void start(Invoker group, RulesVersion newest) {
+    rules = newest;
     groupOrNull = group;
     if (!dueNanos.isEmpty()) {
       schedule(0);
@@ -91,7 +97,10 @@ final class BatchTimer implements AutoCloseable {
       return;
     }
     asking = true;
-    groupOrNull.invokeOrderedAsync(Commands.tick()).whenComplete(this::onAnswer);
+    // While the nodes switch their rules one by one, the others may refuse the newest.
+    groupOrNull
+        .invokeOrderedAsync(lastFailed ? Commands.tick() : Commands.tick(rules))
+        .whenComplete(this::onAnswer);
   }
 
   /** What was due is cut now, unless the group's time is behind ours, or nobody answered. */
@@ -100,6 +109,7 @@ final class BatchTimer implements AutoCloseable {
       LOG.debug("node {}: nobody looked for overdue batches: {}", self, failure.toString());
     }
     asking = false;
+    lastFailed = failure != null && !lastFailed;
     schedule(STAGGER_MICROS / 4);
   }
 

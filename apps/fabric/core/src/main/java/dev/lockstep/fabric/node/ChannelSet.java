@@ -54,6 +54,9 @@ final class ChannelSet implements Consortium.Channels {
   private volatile List<String> verifiedPaused = List.of();
   private volatile Directory verifiedDirectory = Directory.EMPTY;
 
+  /** The version of this node's ticks, which decides when the listener should ask for one. */
+  private volatile RulesVersion ticks = RulesVersion.V1;
+
   ChannelSet(Map<String, Block> genesis, Founders founders, OrderingService.Listener listener)
       throws RefusedException {
     this.listener = listener;
@@ -107,6 +110,10 @@ final class ChannelSet implements Consortium.Channels {
 
   // ---- blocks -------------------------------------------------------------------------------
 
+  void tickBy(RulesVersion version) {
+    ticks = version;
+  }
+
   /** Adds a message to its channel's batch, and cuts the blocks that are full. */
   void order(ChannelState channel, BatchCutter.Pending message, long nowMicros, int leader) {
     boolean begins = channel.cutter.isEmpty();
@@ -116,7 +123,7 @@ final class ChannelSet implements Consortium.Channels {
       begins = true;
     }
     if (verified && begins && !channel.cutter.isEmpty()) {
-      listener.onWaiting(channel.id(), channel.rules.batchTimeoutMicros(), leader);
+      listener.onWaiting(channel.id(), channel.rules.batchTimeoutMicros(ticks), leader);
     }
   }
 
@@ -134,12 +141,12 @@ final class ChannelSet implements Consortium.Channels {
   }
 
   /** The group's time alone decides which batches have waited long enough. It may be set back. */
-  void cutOverdue(long nowMicros) {
+  void cutOverdue(long nowMicros, RulesVersion version) {
     for (ChannelState channel : channels.values()) {
       if (!channel.cutter.isEmpty()
           && !pause.holds(channel.id())
           && Math.abs(nowMicros - channel.cutter.firstMicros())
-              >= channel.rules.batchTimeoutMicros()) {
+              >= channel.rules.batchTimeoutMicros(version)) {
         cut(channel);
       }
     }
@@ -341,6 +348,10 @@ final class ChannelSet implements Consortium.Channels {
     }
   }
 
+  boolean isVerified() {
+    return verified;
+  }
+
   void onUnverified() {
     verified = false;
     withheld.removeAll();
@@ -367,7 +378,7 @@ final class ChannelSet implements Consortium.Channels {
         served.stream().map(state -> new ChannelTip(state.id(), state.newest)).toList());
     for (ChannelState state : served) {
       if (!state.cutter.isEmpty() && !pause.holds(state.id())) {
-        listener.onWaiting(state.id(), state.rules.batchTimeoutMicros(), 0);
+        listener.onWaiting(state.id(), state.rules.batchTimeoutMicros(ticks), 0);
       }
     }
   }

@@ -61,7 +61,8 @@ public final class Commands {
    *     made anew once this one is known
    */
   public record Verdict(Status status, String info, long sequence) {
-    static final Verdict ORDERED = new Verdict(Status.SUCCESS, "", -1);
+    /** The verdict on an envelope that is ordered. */
+    public static final Verdict ORDERED = new Verdict(Status.SUCCESS, "", -1);
 
     static Verdict refused(Status status, String info) {
       return new Verdict(status, info, -1);
@@ -121,6 +122,11 @@ public final class Commands {
   /** The command that makes the group look whether a batch is due. It cuts none that is not. */
   public static byte[] tick() {
     return new byte[] {TICK};
+  }
+
+  /** The same for nodes with these rules, which decide when a batch is due. */
+  static byte[] tick(RulesVersion newest) {
+    return newest.includes(RulesVersion.V4) ? withRules(RulesVersion.V4, tick()) : tick();
   }
 
   /** The query for the heights of all channels. */

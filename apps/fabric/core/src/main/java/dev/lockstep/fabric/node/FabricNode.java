@@ -205,7 +205,7 @@ public final class FabricNode implements AutoCloseable {
       readers.allowAll();
     }
     service.admit(rules, () -> links.nodes().signers());
-    timers.start(proxy);
+    timers.start(proxy, rules);
     if (rules != RulesVersion.V1) {
       Predicate<Directory.Node> mayFollow =
           rules.includes(RulesVersion.V4) ? service::isKnownToAll : node -> true;
@@ -225,6 +225,11 @@ public final class FabricNode implements AutoCloseable {
   public void attach(Function<String, Ledger> ledgers, Runnable onChange) {
     frontendLedgers = ledgers;
     channels.watch(onChange);
+  }
+
+  /** What this node shares with the frontend in the same process. */
+  public KnownEnvelopes knownEnvelopes() {
+    return service.knownEnvelopes();
   }
 
   /** The channels that are served, as far as this node has executed. */

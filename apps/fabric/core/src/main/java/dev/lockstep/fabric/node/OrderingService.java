@@ -64,11 +64,8 @@ public final class OrderingService
   private static final String PAUSED =
       " is paused after a restore, until its operators run 'lockstep fabric resume'";
 
-  /** More than what usually is on its way through the group. */
-  private static final long CHECKED_BYTES = 64L << 20;
-
   private final ChannelSet channels;
-  private final CheckedEnvelopes checked = new CheckedEnvelopes(CHECKED_BYTES);
+  private final KnownEnvelopes envelopes = new KnownEnvelopes(true);
   private final Admission admission;
   private final List<Restore> restores;
 
@@ -141,13 +138,15 @@ public final class OrderingService
       throws RefusedException {
     this.restores = restores;
     channels = new ChannelSet(genesis, founders, listener);
-    admission = new Admission(channels::verifiedRules, checked);
+    admission = new Admission(channels::verifiedRules, envelopes);
   }
 
   /** Acknowledged messages still get their block, and operators their status. */
   @Override
   public boolean mayUseReserve(byte[] command) {
-    return Arrays.equals(command, Commands.tick()) || Arrays.equals(command, Commands.paused());
+    return Arrays.equals(command, Commands.tick())
+        || Arrays.equals(command, Commands.tick(RulesVersion.V4))
+        || Arrays.equals(command, Commands.paused());
   }
 
   @Override
@@ -163,6 +162,11 @@ public final class OrderingService
   /** Whether every channel has the node's organisation, in the last verified state. Any thread. */
   boolean isKnownToAll(Directory.Node node) {
     return channels.verifiedConfigs().stream().allMatch(config -> Outsiders.isKnown(config, node));
+  }
+
+  /** For the frontend in this process. */
+  KnownEnvelopes knownEnvelopes() {
+    return envelopes;
   }
 
   /** A channel's configuration in the last verified state. For any thread. */
@@ -182,6 +186,7 @@ public final class OrderingService
    */
   public void admit(RulesVersion newest, Supplier<List<NodeIdentity>> nodes) {
     admission.configure(newest, nodes);
+    channels.tickBy(newest);
   }
 
   @Override
@@ -198,12 +203,15 @@ public final class OrderingService
           .filter(each -> each.instance() < context.instance())
           .forEach(channels::onRestore);
     }
-    channels.cutOverdue(context.timestampMicros());
+    channels.cutOverdue(context.timestampMicros(), RulesVersion.V1);
     try {
       Commands.Opened opened = Commands.open(command);
       ByteReader in = opened.in();
       RulesVersion version = opened.rules();
       int operation = in.u8();
+      if (version.includes(RulesVersion.V4)) {
+        channels.cutOverdue(context.timestampMicros(), version);
+      }
       switch (operation) {
         case Commands.SUBMIT:
           return submit(Commands.readSubmissions(in), version, context);
@@ -276,7 +284,7 @@ public final class OrderingService
 
   private Verdict submit(byte[] bytes, RulesVersion version, MessageContext context) {
     Digest digest = Digest.hash(bytes);
-    ParsedEnvelope known = checked.takeOrNull(digest);
+    ParsedEnvelope known = envelopes.checked.takeOrNull(digest);
     ParsedEnvelope envelope;
     try {
       envelope = known != null ? known : ParsedEnvelope.of(bytes);
@@ -305,6 +313,9 @@ public final class OrderingService
           new BatchCutter.Pending(envelope.bytes(), envelope.countedBytes()),
           context.timestampMicros(),
           context.leader());
+      if (channels.isVerified()) {
+        envelopes.onOrdered(digest);
+      }
     }
     return verdict;
   }

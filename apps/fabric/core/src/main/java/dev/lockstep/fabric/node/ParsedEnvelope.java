@@ -67,6 +67,11 @@ public record ParsedEnvelope(
     WireRules.requireReadableHeaders(envelope, payload);
   }
 
+  /** Whether it is neither a configuration nor an update of one. */
+  public boolean isMessage() {
+    return !isConfig() && type != HeaderType.CONFIG_UPDATE_VALUE;
+  }
+
   boolean isConfig() {
     return type == HeaderType.CONFIG_VALUE;
   }

@@ -87,8 +87,8 @@ public final class RulesAtConfig {
     return new BatchCutter.Limits(limits.maxMessages(), limits.preferredMaxBytes());
   }
 
-  long batchTimeoutMicros() {
-    return config.batch().timeoutMicros();
+  long batchTimeoutMicros(RulesVersion version) {
+    return config.batchTimeoutMicros(version);
   }
 
   /**

@@ -15,6 +15,7 @@ import dev.lockstep.fabric.block.EnvelopeForm;
 import dev.lockstep.fabric.follow.CertifiedBlock;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.node.Commands;
+import dev.lockstep.fabric.node.KnownEnvelopes;
 import dev.lockstep.fabric.node.OrderedBlock;
 import dev.lockstep.fabric.node.OrderingService;
 import java.io.IOException;
@@ -90,7 +91,8 @@ class RecordedCasesTest {
         new SignatureChecks(Runnable::run),
         new Submitter(group, REQUEST_BYTES, RulesVersion.V2),
         Samples.orderer(1),
-        Samples::nodes);
+        Samples::nodes,
+        new KnownEnvelopes(false));
   }
 
   private static MessageContext at(Instant time) {

@@ -13,6 +13,7 @@ import dev.lockstep.fabric.load.Envelopes;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.node.Commands;
 import dev.lockstep.fabric.node.Commands.Verdict;
+import dev.lockstep.fabric.node.KnownEnvelopes;
 import dev.lockstep.fabric.verify.ChainVerifier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -145,7 +146,8 @@ final class SimulatedOrdering {
               new SignatureChecks(world.time),
               new Submitter(group.client(), 12 << 20, RulesVersion.V2),
               signer,
-              () -> identities);
+              () -> identities,
+              new KnownEnvelopes(false));
       runs = true;
       world.note("frontend " + id + " starts at " + channel.next());
     }

@@ -90,7 +90,9 @@ final class VirtualTime extends AbstractExecutorService implements ScheduledExec
 
   @Override
   public ScheduledFuture<?> schedule(Runnable work, long delay, TimeUnit unit) {
-    throw new UnsupportedOperationException();
+    Task task = new Task(nowMicros + unit.toMicros(delay), work);
+    tasks.add(task);
+    return task;
   }
 
   @Override

@@ -7,7 +7,11 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.fabric.Cases;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.Samples;
+import dev.lockstep.fabric.TestEnvelope;
 import dev.lockstep.fabric.block.EnvelopeForm;
+import dev.lockstep.fabric.load.Envelopes;
+import dev.lockstep.protocol.bytes.Digest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -96,5 +100,33 @@ class AdmissionTest {
     assertThat(plain.isValid(CLIENT, submit(EnvelopeForm.canonicalOrNull(longTag)))).isTrue();
     assertThat(plain.isValid(CLIENT, submit(Cases.overflowingPayload("plain").toByteString())))
         .isFalse();
+  }
+
+  @Test
+  void aSignatureThatTheProcessKnowsIsNotVerifiedAgain() throws Exception {
+    OrderingService service = service("plain", RulesVersion.V1);
+    ByteString unsigned =
+        TestEnvelope.message("plain", 1).signedBy(Samples.user("User1", 1)).toBuilder()
+            .setSignature(ByteString.copyFromUtf8("none"))
+            .build()
+            .toByteString();
+    assertThat(service.isValid(CLIENT, submit(unsigned))).isFalse();
+
+    service.knownEnvelopes().onSigned(ParsedEnvelope.of(unsigned.toByteArray()));
+    assertThat(service.isValid(CLIENT, submit(unsigned))).isTrue();
+    assertThat(execute(service, submit(unsigned))).isEqualTo(Status.SUCCESS);
+    assertThat(service.isValid(CLIENT, submit(unsigned))).as("a later copy").isTrue();
+  }
+
+  @Test
+  void anUnverifiedStateAcknowledgesNothing() throws Exception {
+    OrderingService service = service("plain", RulesVersion.V1);
+    List<Digest> ordered = new ArrayList<>();
+    service.knownEnvelopes().watch(ordered::add);
+    Envelopes make = new Envelopes(Samples.user("User1", 1), "plain");
+    execute(service, submit(make.message(1, 8).toByteString()));
+    service.onUnverified();
+    execute(service, submit(make.message(2, 8).toByteString()));
+    assertThat(ordered).hasSize(1);
   }
 }

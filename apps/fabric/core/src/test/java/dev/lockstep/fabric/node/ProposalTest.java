@@ -296,4 +296,17 @@ class ProposalTest extends ProposingNodes {
         .as("a stored log replays as before")
         .isEmpty();
   }
+
+  @Test
+  void aBftChannelCutsByItsOwnIntervalFromVersion4() throws Exception {
+    found();
+    message();
+    instance += 49_000; // microseconds; the interval is 50 ms, and BatchTimeout 500 ms
+    execute(Commands.tick(RulesVersion.V4));
+    instance += 1_000;
+    execute(Commands.withRules(RulesVersion.V3, Commands.tick()));
+    assertThat(blocks).isEmpty();
+    execute(Commands.tick(RulesVersion.V4));
+    assertThat(blocks).hasSize(1);
+  }
 }
