@@ -58,7 +58,12 @@ public final class TestAuthority {
 
   public SigningIdentity member(
       String mspId, String name, Instant from, int days, String... units) {
-    KeyPair member = keys();
+    return member(mspId, name, keys(), from, days, units);
+  }
+
+  /** A member with these keys. */
+  public SigningIdentity member(
+      String mspId, String name, KeyPair member, Instant from, int days, String... units) {
     StringBuilder subject = new StringBuilder("CN=" + name);
     for (String unit : units) {
       subject.append(",OU=").append(unit);

@@ -3,6 +3,7 @@ package dev.lockstep.cli.fabric;
 import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.PlacementOptions;
+import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.FabricInit;
 import dev.lockstep.fabric.folder.NodeCard;
@@ -85,6 +86,14 @@ final class FabricInitCommand implements Callable<Integer> {
       description = "The 2F nodes that get WHEAT's larger weight. Needs more than 3F+1 nodes.")
   private List<Integer> heavy = List.of();
 
+  @Option(
+      names = "--envelope-bytes",
+      paramLabel = "SIZE",
+      converter = Quantities.Bytes.class,
+      description =
+          "Room for the AbsoluteMaxBytes of channels that are added or taken over later. It cannot be raised afterwards, and ends at 60MiB (default: that of the genesis blocks, or else 10MiB).")
+  private int envelopeBytes;
+
   @Mixin private PlacementOptions placement = new PlacementOptions(DEFAULT_BASE_PORT);
 
   @Option(
@@ -109,6 +118,7 @@ final class FabricInitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Path directory = placement.directory();
+    new LoadOptions(spec).require("--envelope-bytes", envelopeBytes, 0, Integer.MAX_VALUE);
     List<String> warnings = cards.isEmpty() ? create(directory) : join(directory);
     print(directory, warnings);
     return 0;
@@ -134,7 +144,7 @@ final class FabricInitCommand implements Callable<Integer> {
     for (Path each : cards) {
       nodes.add(NodeCard.read(each));
     }
-    return PublicFiles.found(directory, nodes, genesis, heavy);
+    return PublicFiles.found(directory, nodes, genesis, heavy, envelopeBytes);
   }
 
   private void requireEnough(String option, int count, String what) {
@@ -169,7 +179,7 @@ final class FabricInitCommand implements Callable<Integer> {
             separate,
             clientRoots,
             placement.durability())
-        .write(directory, heavy);
+        .write(directory, heavy, envelopeBytes);
   }
 
   private void print(Path directory, List<String> warnings) throws IOException {
@@ -193,6 +203,10 @@ final class FabricInitCommand implements Callable<Integer> {
           made.cluster().cluster().faults(),
           made.channels().isEmpty() ? "none yet" : String.join(", ", made.channels()));
       made.listeners().forEach((name, listen) -> out.printf("  %s listens at %s%n", name, listen));
+      if (genesis.isEmpty() && envelopeBytes == 0) {
+        out.println(
+            "Its envelopes are limited to 10 MiB for good. If a channel allows more, make it again with --envelope-bytes.");
+      }
       if (!cards.isEmpty()) {
         out.printf(
             "It holds no secret. Each organisation runs 'lockstep fabric install' with it.%nFingerprint: %s%n",

@@ -9,11 +9,13 @@ import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.consortium.Proposal;
 import dev.lockstep.fabric.folder.FabricFile;
 import dev.lockstep.fabric.folder.FabricFolder;
+import dev.lockstep.fabric.folder.MigrationCheck;
 import dev.lockstep.fabric.folder.Operator;
 import dev.lockstep.fabric.msp.MspFolder;
 import dev.lockstep.fabric.takeover.BlockFolders;
 import dev.lockstep.fabric.takeover.BlockSource;
 import dev.lockstep.fabric.takeover.ChainCopy;
+import dev.lockstep.fabric.takeover.Migration;
 import dev.lockstep.fabric.takeover.OrdererSource;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -101,6 +103,17 @@ final class FabricTakeoverCommand implements Callable<Integer> {
           "Do without maintenance mode: the old service is stopped for good, and no peer has a later block.")
   private boolean stopped;
 
+  @Option(
+      names = "--check",
+      description =
+          "Change nothing: say which step the migration has reached, and what comes next. Without a source, it goes by the last copy. The exit code is 1 if something must be put right.")
+  private boolean check;
+
+  @Option(
+      names = "--same-addresses",
+      description = "With --check: the frontends get the addresses of the old orderers.")
+  private boolean sameAddresses;
+
   @Spec private CommandSpec spec;
 
   @Override
@@ -108,9 +121,35 @@ final class FabricTakeoverCommand implements Callable<Integer> {
     if (!ChannelConfig.isChannelId(channel)) {
       throw bad("--channel is '" + channel + "', which is not a channel's name");
     }
+    if (check ? copyOnly || stopped : sameAddresses) {
+      throw bad(
+          check
+              ? "--check goes with neither --copy-only nor --old-service-stopped"
+              : "--same-addresses needs --check");
+    }
+    if (check) {
+      BlockSource old = folder == null && orderer == null ? null : source();
+      FabricFolder service = FabricFolder.open(directory);
+      MigrationCheck steps = new MigrationCheck(service, channel, sameAddresses);
+      return Approvals.with(service, operator -> print(steps.run(operator, old)));
+    }
     BlockSource source = source();
     FabricFolder service = FabricFolder.open(directory);
     return Approvals.with(service, operator -> takeOver(service, operator, source));
+  }
+
+  private void print(Migration migration) {
+    String done = "Channel " + channel + ": " + migration.done();
+    if (migration.harms()) {
+      throw new CommandFailure(done + ". Next, " + migration.next());
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(done + ".");
+    out.println(
+        migration.next().isEmpty()
+            ? "The migration is complete."
+            : "Next, " + migration.next() + ".");
+    out.flush();
   }
 
   private void takeOver(FabricFolder service, Operator operator, BlockSource source)

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.cli.Main;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.fabric.folder.FabricFolder;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,30 @@ class FabricConsortiumCommandsTest {
             .doesNotContain("PRIVATE KEY");
       }
     }
+  }
+
+  @Test
+  void noServiceIsMadeWithANodeThatAChannelDoesNotKnow() {
+    String orderer = "%crypto/ordererOrganizations/ord.example.com/orderers/orderer";
+    String four =
+        String.join(",", Stream.of(1, 2, 3, 4).map(n -> orderer + n + ".ord.example.com").toList());
+    String line = "init @s --genesis %genesis/bft10.block --orderer " + four;
+
+    assertThat(run(2, line + ",%crypto/extra/outsider-orderer1.ord"))
+        .contains("node 4 (OrdererMSP) is in no organisation of channel bft10");
+    assertThat(temp.resolve("s")).doesNotExist();
+  }
+
+  @Test
+  void aServiceWithoutChannelsCanHaveRoomForLargeEnvelopes() throws Exception {
+    String orderer =
+        "%crypto/ordererOrganizations/ord.example.com/orderers/orderer1.ord.example.com";
+    String four = " --orderer " + String.join(",", Collections.nCopies(4, orderer));
+
+    assertThat(run(0, "init @usual" + four)).contains("--envelope-bytes");
+    run(0, "init @large --envelope-bytes 20MiB" + four);
+    assertThat(FabricFolder.open(temp.resolve("large")).cluster().cluster().limits().requestBytes())
+        .isEqualTo(21 << 20);
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.consortium.Outcome;
 import dev.lockstep.fabric.consortium.Proposal;
+import dev.lockstep.fabric.node.ChannelWarnings;
 import dev.lockstep.fabric.node.Commands;
 import dev.lockstep.fabric.node.FabricNode;
 import dev.lockstep.fabric.node.GenesisBlock;
@@ -77,6 +78,11 @@ public record NodeParticipation(FabricNode node, Predicate<String> isServed)
       LockSupport.parkNanos(POLL_NANOS);
     }
     return outcome;
+  }
+
+  @Override
+  public List<String> warnings(ByteString block) throws RefusedException {
+    return ChannelWarnings.of(GenesisBlock.of(block).config(), node.requestBytes());
   }
 
   @Override

@@ -48,6 +48,11 @@ public final class ParticipationApi implements HttpEndpoint.Handler {
     Outcome join(ByteString block) throws IOException, RefusedException;
 
     Outcome remove(String channel) throws IOException;
+
+    /** What the operator should know of the channel that a genesis block begins. */
+    default List<String> warnings(ByteString block) throws RefusedException {
+      return List.of();
+    }
   }
 
   /**
@@ -94,7 +99,7 @@ public final class ParticipationApi implements HttpEndpoint.Handler {
             BAD_REQUEST, "invalid channel ID: use small letters, digits, dots and dashes");
       }
       if (method.equals(HttpMethod.GET)) {
-        return describe(name, OK);
+        return describe(name, OK, List.of());
       }
       return method.equals(HttpMethod.DELETE)
           ? remove(name)
@@ -121,7 +126,8 @@ public final class ParticipationApi implements HttpEndpoint.Handler {
     return Responses.object().put("name", name).put("url", CHANNELS + "/" + name);
   }
 
-  private FullHttpResponse describe(String name, HttpResponseStatus status) throws IOException {
+  private FullHttpResponse describe(String name, HttpResponseStatus status, List<String> warnings)
+      throws IOException {
     for (Info info : channels.list()) {
       if (info.name().equals(name)) {
         ObjectNode body =
@@ -129,6 +135,7 @@ public final class ParticipationApi implements HttpEndpoint.Handler {
                 .put("consensusRelation", info.consenter() ? "consenter" : "follower")
                 .put("status", info.active() ? "active" : "onboarding")
                 .put("height", info.height());
+        warnings.forEach(each -> body.withArrayProperty("warnings").add(each));
         return Responses.json(
             status, info.pending().isEmpty() ? body : body.put("pending", info.pending()));
       }
@@ -152,7 +159,8 @@ public final class ParticipationApi implements HttpEndpoint.Handler {
     if (!outcome.isAccepted()) {
       throw new RefusedException("cannot join: " + outcome.text());
     }
-    FullHttpResponse response = describe(name, HttpResponseStatus.CREATED);
+    FullHttpResponse response =
+        describe(name, HttpResponseStatus.CREATED, channels.warnings(block));
     response.headers().set(HttpHeaderNames.LOCATION, CHANNELS + "/" + name);
     return response;
   }

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.config.ConfigUpdates;
+import dev.lockstep.fabric.config.ConsensusKind;
 import java.util.List;
 import java.util.Set;
 import org.hyperledger.fabric.protos.common.ConfigGroup;
@@ -30,8 +31,8 @@ public final class OrdererRules {
   private OrdererRules() {}
 
   /**
-   * Entering or leaving maintenance must be the only change of an update, and the consensus type
-   * stays. The texts are Fabric's.
+   * Entering or leaving maintenance must be the only change of an update. The consensus type may
+   * change from etcdraft to BFT, within maintenance. The texts are Fabric's.
    *
    * @throws RefusedException with the reason
    */
@@ -58,7 +59,28 @@ public final class OrdererRules {
     } catch (InvalidProtocolBufferException e) {
       throw new RefusedException("the config update is malformed", e);
     }
-    current.requireSameConsensusType(next);
+    if (next.kind() != current.kind()) {
+      checkMigration(current, next);
+    }
+  }
+
+  private static void checkMigration(ChannelConfig current, ChannelConfig next)
+      throws RefusedException {
+    String attempt =
+        "attempted to change consensus type from %s to %s, "
+            .formatted(current.kind().typeName(), next.kind().typeName());
+    if (!current.isInMaintenance() || !next.isInMaintenance()) {
+      throw new RefusedException(
+          attempt
+              + "but %s config ConsensusType.State is not in maintenance mode"
+                  .formatted(current.isInMaintenance() ? "next" : "current"));
+    }
+    if (next.kind() != ConsensusKind.BFT) {
+      throw new RefusedException(attempt + "transition not supported");
+    }
+    if (!next.hasBatchInterval()) {
+      throw new RefusedException("invalid BFT metadata configuration");
+    }
   }
 
   private static void requireOnlyConsensusType(ConfigGroup written) throws RefusedException {

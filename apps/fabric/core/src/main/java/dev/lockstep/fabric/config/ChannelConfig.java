@@ -203,6 +203,19 @@ public final class ChannelConfig {
     return orderer.isInMaintenance();
   }
 
+  /** The same with the usual readers and writers. */
+  public ChannelConfig withoutMaintenance() {
+    return new ChannelConfig(
+        channelId,
+        config,
+        channel,
+        orderer.withoutMaintenance(),
+        organizations,
+        endpoints,
+        msps,
+        policies);
+  }
+
   /** Whether the channel has the capability V3_0. */
   public boolean hasV3() {
     return channel.hasV3();
@@ -309,7 +322,7 @@ public final class ChannelConfig {
   }
 
   /**
-   * Refuses Fabric's consensus migration. Peers accept it, so a chain's history may have one.
+   * Refuses Fabric's consensus migration, as version 1 of the rules does.
    *
    * @throws RefusedException if the next configuration has another consensus type
    */

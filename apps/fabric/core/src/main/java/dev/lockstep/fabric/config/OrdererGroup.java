@@ -55,6 +55,11 @@ record OrdererGroup(
           "Capabilities", Capabilities.parser(),
           "Orderers", Orderers.parser());
 
+  OrdererGroup withoutMaintenance() {
+    return new OrdererGroup(
+        kind, false, batch, intervalMicros, consenters, endpoints, organizations);
+  }
+
   static OrdererGroup of(ConfigGroup groupOrNull, RulesVersion rules) throws RefusedException {
     if (groupOrNull == null) {
       throw new RefusedException("the configuration has no Orderer group");

@@ -19,7 +19,7 @@ public final class ChannelFit {
   private ChannelFit() {}
 
   /** Why peers would refuse a block that all these nodes have signed, or null if they would not. */
-  static @Nullable String problemWithAll(ChannelConfig config, List<Node> nodes) {
+  public static @Nullable String problemWithAll(ChannelConfig config, List<Node> nodes) {
     return config.policies().refusalOrNull(ChannelConfig.BLOCK_VALIDATION, signers(config, nodes));
   }
 

@@ -7,6 +7,7 @@ import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.consortium.NodeSet;
 import dev.lockstep.fabric.frontend.Frontend;
+import dev.lockstep.fabric.node.ChannelWarnings;
 import dev.lockstep.fabric.node.FabricNode;
 import dev.lockstep.fabric.takeover.ChainCopy;
 import java.io.ByteArrayOutputStream;
@@ -78,21 +79,14 @@ public record FabricFolder(Path path, ClusterDirectory cluster, FabricFile file)
 
   /** What peers will not like about a channel with the nodes of this directory. */
   public List<String> warnings(ChannelConfig config, Directory directory) throws IOException {
-    NodeSet nodes = nodeSet(cluster.cluster(), file, path, -1).with(directory, cluster.cluster());
+    NodeSet nodes = nodeSet(directory);
     List<String> warnings =
         FabricInit.warnings(
             config,
             nodes.signers().stream().map(each -> each.keys().keySet().iterator().next()).toList());
     warnings.addAll(ChannelWarnings.of(config, cluster.cluster().limits().requestBytes()));
     // Hosts have many names, so only ports are compared.
-    Set<String> ports = new TreeSet<>();
-    nodes
-        .servers()
-        .values()
-        .forEach(
-            each ->
-                ports.add("" + (each.port() - NodeLayout.BLOCKS_PORT + NodeLayout.FRONTEND_PORT)));
-    listeners().values().forEach(each -> ports.add(port(each)));
+    Set<String> ports = frontendPorts(nodes);
     if (!config.endpoints().isEmpty()
         && config.endpoints().stream().map(FabricFolder::port).noneMatch(ports::contains)) {
       warnings.add(
@@ -100,6 +94,20 @@ public record FabricFolder(Path path, ClusterDirectory cluster, FabricFile file)
               .formatted(config.channelId(), config.endpoints(), ports));
     }
     return warnings;
+  }
+
+  NodeSet nodeSet(Directory directory) throws IOException {
+    return nodeSet(cluster.cluster(), file, path, -1).with(directory, cluster.cluster());
+  }
+
+  /** The usual one of each node, and those that are configured here. */
+  Set<String> frontendPorts(NodeSet nodes) throws IOException {
+    Set<String> ports = new TreeSet<>();
+    for (NodeSet.Server each : nodes.servers().values()) {
+      ports.add("" + (each.port() - NodeLayout.BLOCKS_PORT + NodeLayout.FRONTEND_PORT));
+    }
+    listeners().values().forEach(each -> ports.add(port(each)));
+    return ports;
   }
 
   private static String port(String address) {

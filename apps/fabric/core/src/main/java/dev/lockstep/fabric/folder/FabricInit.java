@@ -74,6 +74,11 @@ public record FabricInit(
 
   /** The same for a service in which these nodes are heavy. */
   public List<String> write(Path path, List<Integer> heavy) throws IOException {
+    return write(path, heavy, 0);
+  }
+
+  /** The same with room for later channels whose envelopes have up to so many bytes; 0: unknown. */
+  public List<String> write(Path path, List<Integer> heavy, int envelopeBytes) throws IOException {
     List<NodeLayout> layouts = new ArrayList<>();
     List<SigningIdentity> signers = new ArrayList<>();
     for (int id = 0; id < orderers.size(); id++) {
@@ -90,7 +95,8 @@ public record FabricInit(
       List<ClusterConfig.Member> members =
           ClusterConfig.builder(NAME).hosts(keys, hosts, basePort).build().members();
       cluster =
-          cluster(members, genesis, heavy).withAuthorities(List.of(keys.authority().certificate()));
+          cluster(members, genesis, heavy, envelopeBytes)
+              .withAuthorities(List.of(keys.authority().certificate()));
     } catch (IllegalArgumentException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -139,9 +145,12 @@ public record FabricInit(
    * channels' largest envelope, or for the usual one if it begins without channels.
    */
   static ClusterConfig cluster(
-      List<ClusterConfig.Member> members, List<Path> genesis, List<Integer> heavy)
+      List<ClusterConfig.Member> members,
+      List<Path> genesis,
+      List<Integer> heavy,
+      int envelopeBytes)
       throws IOException {
-    long largest = genesis.isEmpty() ? USUAL_ENVELOPE_BYTES : 0;
+    long largest = genesis.isEmpty() && envelopeBytes == 0 ? USUAL_ENVELOPE_BYTES : envelopeBytes;
     Set<String> channels = new HashSet<>();
     for (Path file : genesis) {
       ChannelConfig config = FabricFile.configOf(file, FabricFile.readBlock(file));
@@ -206,7 +215,7 @@ public record FabricInit(
               + ": peers will refuse its blocks, since a quorum of the nodes does not satisfy its"
               + " policy BlockValidation: "
               + refusal(config, members.subList(0, quorum)));
-    } else if (refusal(config, members.subList(0, Math.min(faults, members.size()))) == null) {
+    } else if (trustsTooFew(config, members, faults)) {
       warnings.add(
           "channel "
               + config.channelId()
@@ -215,6 +224,11 @@ public record FabricInit(
               + " node(s), so a faulty one could forge blocks; see docs/applications/fabric.md");
     }
     return warnings;
+  }
+
+  /** Whether as few of these as may be faulty satisfy BlockValidation. */
+  static boolean trustsTooFew(ChannelConfig config, List<Identity> members, int faults) {
+    return refusal(config, members.subList(0, Math.min(faults, members.size()))) == null;
   }
 
   private static String refusal(ChannelConfig config, List<Identity> signers) {

@@ -131,6 +131,9 @@ public final class Operator implements AutoCloseable {
     if (tip == null) {
       throw new IOException(folder.path() + " holds no node");
     }
+    for (Path data : folder.frontendData()) {
+      new History(data).expect(channel);
+    }
     return tip;
   }
 

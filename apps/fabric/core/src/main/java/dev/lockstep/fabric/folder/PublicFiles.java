@@ -45,10 +45,18 @@ public final class PublicFiles {
    */
   public static List<String> found(
       Path out, List<NodeCard> cards, List<Path> genesis, List<Integer> heavy) throws IOException {
+    return found(out, cards, genesis, heavy, 0);
+  }
+
+  /** The same with room for later channels whose envelopes have up to so many bytes; 0: unknown. */
+  public static List<String> found(
+      Path out, List<NodeCard> cards, List<Path> genesis, List<Integer> heavy, int envelopeBytes)
+      throws IOException {
     ClusterConfig cluster;
     try {
       cluster =
-          FabricInit.cluster(cards.stream().map(NodeCard::member).toList(), genesis, heavy)
+          FabricInit.cluster(
+                  cards.stream().map(NodeCard::member).toList(), genesis, heavy, envelopeBytes)
               .withAuthorities(
                   cards.stream()
                       .map(card -> Pem.certificate(card.clientAuthority()))

@@ -2,6 +2,7 @@ package dev.lockstep.fabric.frontend;
 
 import dev.lockstep.api.Invoker;
 import dev.lockstep.fabric.RulesVersion;
+import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.node.Commands;
@@ -45,8 +46,12 @@ final class ChannelCatalog implements AutoCloseable {
 
     void onGroupHeight(String channel, long height);
 
-    /** Serves and follows a chain, and closes it in the end. */
-    void add(Ledger ledger) throws IOException;
+    /**
+     * Serves and follows a chain, and closes it in the end.
+     *
+     * @param takenOverAt the last block that another ordering service made; negative if none
+     */
+    void add(Ledger ledger, long takenOverAt) throws IOException;
 
     /** The nodes are known, so chains may be followed. */
     void onNodesKnown();
@@ -66,6 +71,7 @@ final class ChannelCatalog implements AutoCloseable {
   private final Set<String> removed = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean lookQueued = new AtomicBoolean();
+  private volatile List<Commands.ChannelHeight> ofGroup = List.of();
 
   // On the looker's thread.
   private final Map<String, CompletableFuture<Void>> opening = new HashMap<>();
@@ -98,7 +104,7 @@ final class ChannelCatalog implements AutoCloseable {
     }
     for (Map.Entry<String, byte[]> each : settings.genesis().entrySet()) {
       if (fixedNodes || history.has(each.getKey())) {
-        owner.add(ledger(each.getKey(), each.getValue()));
+        owner.add(ledger(each.getKey(), each.getValue()), -1);
       }
     }
     looker.scheduleWithFixedDelay(
@@ -107,6 +113,14 @@ final class ChannelCatalog implements AutoCloseable {
 
   boolean isRemoved(String channel) {
     return removed.contains(channel);
+  }
+
+  /** Whether a channel that is not served here will be: it was copied, or is being fetched. */
+  boolean isComing(String channel) {
+    return ChannelConfig.isChannelId(channel)
+        && !isRemoved(channel)
+        && (history.expects(channel)
+            || ofGroup.stream().anyMatch(each -> each.channel().equals(channel)));
   }
 
   /** Asks the group. Completes with its answer when all those channels are open. */
@@ -144,6 +158,7 @@ final class ChannelCatalog implements AutoCloseable {
     try {
       // In this order, so that the directory knows each channel that was taken over.
       List<Commands.ChannelHeight> heights = client.heights();
+      ofGroup = heights;
       heights.forEach(each -> owner.onGroupHeight(each.channel(), each.height()));
       directory = settings.rules() == RulesVersion.V1 ? Directory.EMPTY : client.directory();
       links.update(directory);
@@ -198,9 +213,9 @@ final class ChannelCatalog implements AutoCloseable {
     }
     try {
       if (genesis != null) {
-        owner.add(ledger(id, genesis));
+        owner.add(ledger(id, genesis), -1);
       } else if (takenOver != null) {
-        owner.add(history.open(id, takenOver));
+        owner.add(history.open(id, takenOver), takenOver.getNumber());
       }
       LOG.info("channel {} is open", id);
     } catch (IOException e) {

@@ -32,7 +32,7 @@ final class ChannelReaders implements Access {
 
   private @Nullable ChannelConfig configOrNull(String id) {
     FrontendChannel channel = channels.apply(id);
-    return channel == null ? null : channel.config();
+    return channel == null ? null : channel.forReaders();
   }
 
   private final class Reader implements Permission {

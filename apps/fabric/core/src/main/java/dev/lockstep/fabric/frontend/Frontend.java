@@ -130,6 +130,7 @@ public final class Frontend implements AutoCloseable {
       Orders orders =
           new Orders(
               this::servedOrNull,
+              catalog::isComing,
               new SignatureChecks(executor),
               new Submitter(proxy, cluster.limits().requestBytes(), settings.rules),
               settings.identity,
@@ -173,12 +174,15 @@ public final class Frontend implements AutoCloseable {
     }
 
     @Override
-    public void add(Ledger ledger) throws IOException {
+    public void add(Ledger ledger, long takenOverAt) throws IOException {
       synchronized (Frontend.this) {
         FrontendChannel channel = null;
         try {
           channel =
-              closed ? null : new FrontendChannel(ledger, Frontend.this::onConfig, links::lenders);
+              closed
+                  ? null
+                  : new FrontendChannel(
+                      ledger, takenOverAt, Frontend.this::onConfig, links::lenders);
         } finally {
           if (channel == null) {
             ledger.close();

@@ -46,6 +46,11 @@ final class FrontendChannel implements ChainFollower.Target {
   private CompletableFuture<Void> nextConfig = new CompletableFuture<>();
 
   private volatile ChannelConfig config;
+  private volatile ChannelConfig forReaders;
+
+  /** Whether the maintenance in which the channel was taken over has lasted until now. */
+  private boolean isMigrating;
+
   private BlockHeader newest;
   private volatile long currentAtNanos;
 
@@ -58,11 +63,13 @@ final class FrontendChannel implements ChainFollower.Target {
   /**
    * With the configuration at the end of the chain.
    *
+   * @param takenOverAt the last block that another ordering service made; negative if none
    * @param onConfig called when another configuration is in force
    * @param lenders who may have signatures that the present nodes lack
    * @throws IOException if the chain cannot be read, or makes no sense
    */
-  FrontendChannel(Ledger ledger, Runnable onConfig, Supplier<List<NodeSource>> lenders)
+  FrontendChannel(
+      Ledger ledger, long takenOverAt, Runnable onConfig, Supplier<List<NodeSource>> lenders)
       throws IOException {
     borrowed = new BorrowedSignatures(ledger.channel(), lenders);
     this.ledger = ledger;
@@ -70,8 +77,30 @@ final class FrontendChannel implements ChainFollower.Target {
     StoredSignatures.setAsideIncomplete(ledger);
     newest = Block.parseFrom(ledger.block(ledger.height() - 1).bytes()).getHeader();
     config = StoredConfigs.after(ledger, newest.getNumber());
+    isMigrating = takenOverAt >= 0 && isInMaintenanceSince(ledger, takenOverAt);
+    forReaders =
+        isMigrating && newest.getNumber() > takenOverAt ? config.withoutMaintenance() : config;
     updates.onConfig(StoredConfigs.blockAfter(ledger, newest.getNumber()));
     currentAtNanos = System.nanoTime();
+  }
+
+  private static boolean isInMaintenanceSince(Ledger ledger, long first) throws IOException {
+    for (long number = ledger.height() - 1; number >= first; ) {
+      if (!StoredConfigs.after(ledger, number).isInMaintenance()) {
+        return false;
+      }
+      number = StoredConfigs.blockAfter(ledger, number).getHeader().getNumber() - 1;
+    }
+    return true;
+  }
+
+  /**
+   * The configuration that decides who may read. Maintenance keeps from peers the blocks that an
+   * abandoned migration would drop. This service's first block makes a takeover final, so peers may
+   * read from then on. They thus have the new endpoints before transactions resume.
+   */
+  ChannelConfig forReaders() {
+    return forReaders;
   }
 
   Ledger ledger() {
@@ -185,6 +214,8 @@ final class FrontendChannel implements ChainFollower.Target {
         ChannelConfig after = ChannelConfig.ofBlock(block);
         updates.onConfig(block);
         config = after;
+        isMigrating &= after.isInMaintenance();
+        forReaders = isMigrating ? after.withoutMaintenance() : after;
       } catch (RefusedException e) {
         throw new IOException("its configuration cannot be used: " + e.getMessage(), e);
       }

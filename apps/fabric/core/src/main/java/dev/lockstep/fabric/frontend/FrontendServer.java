@@ -18,6 +18,7 @@ import io.grpc.stub.ServerCalls;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.Security;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
@@ -105,6 +106,8 @@ final class FrontendServer implements AutoCloseable {
         builder
             .clientAuth(ClientAuth.REQUIRE)
             .trustManager(new ClientTrust(tls.clientRoots.get(), channels));
+        // BoringSSL is faster, but does not accept clients with Ed25519 certificates.
+        return GrpcSslContexts.configure(builder, Security.getProvider("SunJSSE"));
       }
       return GrpcSslContexts.configure(builder);
     } catch (IllegalArgumentException | CertificateException e) {

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.hyperledger.fabric.protos.common.Envelope;
 import org.hyperledger.fabric.protos.common.Status;
@@ -35,6 +36,7 @@ final class Orders {
   private static final long CONFIG_WAIT_SECONDS = 10;
 
   private final Function<String, FrontendChannel> channels;
+  private final Predicate<String> isComing;
   private final SignatureChecks signatures;
   private final Submitter submitter;
   private final SigningIdentity identity;
@@ -43,11 +45,13 @@ final class Orders {
 
   /**
    * @param channels null for a channel that is not there
+   * @param isComing whether a channel that is not there is expected
    * @param identity with which new configurations are signed
    * @param nodes the current ordering nodes
    */
   Orders(
       Function<String, FrontendChannel> channels,
+      Predicate<String> isComing,
       SignatureChecks signatures,
       Submitter submitter,
       SigningIdentity identity,
@@ -55,6 +59,7 @@ final class Orders {
       KnownEnvelopes envelopes) {
     this.envelopes = envelopes;
     this.channels = channels;
+    this.isComing = isComing;
     this.signatures = signatures;
     this.submitter = submitter;
     this.identity = identity;
@@ -103,6 +108,10 @@ final class Orders {
             envelope, id -> seen.computeIfAbsent(id, this::configOrNull), Instant.now(), signed);
     if (!verdict.isAccepted()) {
       FrontendChannel channel = channels.apply(verdict.channelId());
+      if (seen.get(verdict.channelId()) == null && isComing.test(verdict.channelId())) {
+        // A gateway takes BAD_REQUEST as final, and would not ask the old orderers.
+        return refused(Status.SERVICE_UNAVAILABLE, "the channel is not served here yet");
+      }
       return channel != null && channel.updates().claim(envelope)
           ? CompletableFuture.completedFuture(new Verdict(Status.SUCCESS, "", -1))
           : refused(verdict.status(), verdict.info());
@@ -129,6 +138,13 @@ final class Orders {
       NodeRules.check(config, verdict.proposalOrNull().next(), nodes.get());
     } catch (RefusedException e) {
       return refused(Status.BAD_REQUEST, e.getMessage());
+    }
+    Instant expiry = identity.certificate().getNotAfter().toInstant();
+    if (!Instant.now().isBefore(expiry)) {
+      return refused(
+          Status.SERVICE_UNAVAILABLE,
+          "this frontend cannot sign the new configuration, because its own certificate expired at %s; send the update to another one"
+              .formatted(expiry));
     }
     Envelope wrapped = ConfigEnvelopes.wrap(verdict.proposalOrNull(), identity, Instant.now());
     return submitter

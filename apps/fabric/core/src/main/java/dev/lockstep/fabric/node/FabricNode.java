@@ -170,6 +170,11 @@ public final class FabricNode implements AutoCloseable {
     return replica;
   }
 
+  /** The group's limit for one request. */
+  public int requestBytes() {
+    return settings.cluster.limits().requestBytes();
+  }
+
   /** Where its server listens. */
   public int port() {
     return server.port();

@@ -41,6 +41,19 @@ public record History(Path data) {
     return data.resolve(".takeover").resolve(channel);
   }
 
+  /** Notes, for a frontend, that a channel is about to be taken over. */
+  public void expect(String channel) throws IOException {
+    Files.createDirectories(expected(channel));
+  }
+
+  public boolean expects(String channel) {
+    return Files.exists(expected(channel));
+  }
+
+  private Path expected(String channel) {
+    return data.resolve(".expected").resolve(channel);
+  }
+
   /** Where chains are staged that the node appends to its own. */
   public History afterRestore() {
     return new History(data.resolve(".restore"));

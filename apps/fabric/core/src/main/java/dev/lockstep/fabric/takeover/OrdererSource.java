@@ -16,11 +16,16 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.CertificateFactory;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -41,9 +46,48 @@ public record OrdererSource(
     @Nullable Path key)
     implements BlockSource {
   private static final int MAX_MESSAGE_BYTES = 100 << 20;
+  private static final int ATTEMPTS = 4;
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   @Override
   public void read(long from, Sink sink) throws IOException {
+    long[] next = {from};
+    for (int failures = 1; ; failures++) {
+      AtomicBoolean unavailable = new AtomicBoolean();
+      long first = next[0];
+      try {
+        readOnce(
+            first,
+            block -> {
+              sink.accept(block);
+              next[0] = block.getHeader().getNumber() + 1;
+            },
+            unavailable);
+        return;
+      } catch (IOException e) {
+        failures = next[0] == first ? failures : 1;
+        if (!unavailable.get() || failures == ATTEMPTS) {
+          throw e;
+        }
+      }
+      LockSupport.parkNanos(RETRY_NANOS);
+    }
+  }
+
+  /** What the innermost cause says, since a failed TLS handshake often has no message. */
+  private static String reason(Status status) {
+    String reason = Objects.requireNonNullElse(status.getDescription(), "no reason given");
+    for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
+      if (cause instanceof ClosedChannelException) {
+        reason = "it closed the connection; check --ca-file, --tls-cert and --tls-key";
+      } else if (cause.getMessage() != null) {
+        reason = cause.getMessage();
+      }
+    }
+    return reason;
+  }
+
+  private void readOnce(long from, Sink sink, AtomicBoolean unavailable) throws IOException {
     byte[] seek =
         new Envelopes(signer, channel).storedBlocks(from, certificateHash()).toByteArray();
     ManagedChannel connection = connect();
@@ -59,11 +103,8 @@ public record OrdererSource(
 
             @Override
             public void onClose(Status status, Metadata trailers) {
-              Throwable cause = status.getCause();
-              reader.onEnd(
-                  status.getCode()
-                      + ", "
-                      + (cause == null ? status.getDescription() : cause.getMessage()));
+              unavailable.set(status.getCode() == Status.Code.UNAVAILABLE);
+              reader.onEnd(status.getCode() + ", " + reason(status));
             }
           },
           new Metadata());

@@ -22,6 +22,7 @@ import org.hyperledger.fabric.protos.common.ConfigGroup;
 import org.hyperledger.fabric.protos.common.ConfigValue;
 import org.hyperledger.fabric.protos.common.Consenter;
 import org.hyperledger.fabric.protos.common.Orderers;
+import org.hyperledger.fabric.protos.orderer.ConsensusType;
 import org.junit.jupiter.api.Test;
 
 /** The rules of orderers and nodes, on configurations that peers would load. */
@@ -118,10 +119,35 @@ class OrdererRulesTest {
   }
 
   @Test
-  void theConsensusTypeStays() throws Exception {
-    ConfigUpdates.Proposal migration =
-        new ConfigUpdates.Proposal(ConfigEnvelope.getDefaultInstance(), four);
-    assertThatThrownBy(() -> OrdererRules.checkMaintenance(Cases.config("plain"), migration))
-        .hasMessageContaining("from etcdraft to BFT");
+  void raftBecomesBftInMaintenanceOnly() throws Exception {
+    ChannelConfig raft = Cases.config("plain");
+    assertThatThrownBy(() -> migrate(raft, four))
+        .hasMessageContaining("from etcdraft to BFT, but current config");
+    ChannelConfig closedRaft = inMaintenance(raft, consensus(raft));
+    ChannelConfig closedBft = inMaintenance(four, consensus(four));
+    assertThatCode(() -> migrate(closedRaft, closedBft)).doesNotThrowAnyException();
+    assertThatThrownBy(() -> migrate(closedBft, closedRaft)).hasMessageContaining("not supported");
+    assertThatThrownBy(
+            () -> migrate(closedRaft, inMaintenance(four, consensus(four).clearMetadata())))
+        .hasMessageContaining("invalid BFT metadata");
+  }
+
+  private static void migrate(ChannelConfig current, ChannelConfig next) throws Exception {
+    OrdererRules.checkMaintenance(
+        current, new ConfigUpdates.Proposal(ConfigEnvelope.getDefaultInstance(), next));
+  }
+
+  private static ConsensusType.Builder consensus(ChannelConfig config) throws Exception {
+    return ConsensusType.parseFrom(orderer(config).getValuesOrThrow("ConsensusType").getValue())
+        .toBuilder();
+  }
+
+  private static ChannelConfig inMaintenance(ChannelConfig config, ConsensusType.Builder type)
+      throws Exception {
+    ByteString value = type.setState(ConsensusType.State.STATE_MAINTENANCE).build().toByteString();
+    return with(
+        config,
+        orderer(config).toBuilder()
+            .putValues("ConsensusType", ConfigValue.newBuilder().setValue(value).build()));
   }
 }

@@ -139,7 +139,7 @@ class BlockValidationTest {
   /** Follows the first three nodes, and returns the fourth, which is not started yet. */
   private Node follow(BlockSigner first) throws IOException {
     Node last = new Node(3, usual(3));
-    channel = new FrontendChannel(ledger(), () -> {}, () -> lenders);
+    channel = new FrontendChannel(ledger(), -1, () -> {}, () -> lenders);
     List<NodeSource> nodes =
         List.of(
             new Node(0, first).start(),

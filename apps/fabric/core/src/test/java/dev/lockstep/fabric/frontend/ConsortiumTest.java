@@ -17,8 +17,6 @@ import dev.lockstep.fabric.folder.Operator;
 import dev.lockstep.fabric.folder.Processes;
 import dev.lockstep.fabric.folder.PublicFiles;
 import dev.lockstep.fabric.ledger.Ledger;
-import dev.lockstep.fabric.ledger.StoredConfigs;
-import dev.lockstep.fabric.load.Envelopes;
 import dev.lockstep.fabric.node.RetiredNode;
 import dev.lockstep.fabric.sample.TestOrganizations;
 import dev.lockstep.testsupport.Await;
@@ -27,9 +25,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.Envelope;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -44,13 +41,15 @@ class ConsortiumTest {
   @TempDir Path temp;
   private final RunningService service = new RunningService();
   private final int basePort = RunningService.freePorts(60);
-  private final List<ByteString> acknowledged = new CopyOnWriteArrayList<>();
+
   private TestOrganizations organizations;
-  private volatile boolean loading = true;
+  private TestPeer peer;
 
   @AfterEach
   void close() {
-    loading = false;
+    if (peer != null) {
+      peer.close();
+    }
     service.close();
   }
 
@@ -82,26 +81,18 @@ class ConsortiumTest {
     return service.node(3).node().directoryOfGroup();
   }
 
-  private FutureTask<Void> load(ManagedChannel connection) throws Exception {
-    Envelopes envelopes = new Envelopes(organizations.client(), CHANNEL);
-    FutureTask<Void> task =
-        new FutureTask<>(
-            () -> {
-              for (long number = 0; loading; number++) {
-                Envelope envelope = envelopes.message(number, 100);
-                if (RunningService.broadcast(connection, envelope).equals("SUCCESS")) {
-                  acknowledged.add(envelope.toByteString());
-                }
-                Thread.sleep(20);
-              }
-              return null;
-            });
-    new Thread(task).start();
-    return task;
+  /** Sends an update, and waits until the peer has it. */
+  private void update(ManagedChannel connection, Envelope update) throws Exception {
+    long sequence = peer.config().sequence();
+    assertThat(RunningService.broadcast(connection, update)).isEqualTo("SUCCESS");
+    Await.until("the peer has the update", () -> peer.config().sequence() > sequence);
   }
 
-  private void awaitTraffic() throws Exception {
-    Await.more("ordered envelopes", 21, acknowledged::size);
+  /** The gateway dials a new frontend with back-off. */
+  private void awaitGateway(int id) throws Exception {
+    Await.until(
+        "the gateway reaches frontend " + id,
+        () -> service.frontend(id).trafficMetrics().contains("broadcast_processed_count"));
   }
 
   /** The approvers also sign the channel's update. */
@@ -118,17 +109,29 @@ class ConsortiumTest {
     Path invitation = temp.resolve("invitation-" + id);
     PublicFiles.invite(FabricFolder.open(folder(3)), card, invitation);
     PublicFiles.install(folder(id), invitation);
-    service.start(folder(id), id);
-    Await.until(
-        "the new node is ready", () -> directory().nodes().get(id).role() == Directory.Role.READY);
-    assertThat(service.node(3).node().consortium().obstacles()).containsKey(CHANNEL);
+    peer.awaitTraffic();
+    assertThat(FabricFolder.open(folder(3)).cluster().view().anyOrNull(id))
+        .as("its organization is not in the channel")
+        .isNull();
 
     List<Integer> next = new ArrayList<>(approvers);
     next.add(id);
-    Ledger ledger = service.frontend(3).ledgerOrNull(CHANNEL);
-    Envelope update =
-        organizations.update(StoredConfigs.after(ledger, ledger.height() - 1), next, approvers);
-    assertThat(RunningService.broadcast(connection, update)).isEqualTo("SUCCESS");
+    boolean isLost = service.node(old) == null;
+    // A lost node's endpoint must go when the new one comes, or the gateway lacks its quorum.
+    update(
+        connection,
+        isLost
+            ? organizations.update(peer.config(), next, approvers)
+            : organizations.addOrganization(peer.config(), id, approvers));
+    service.start(folder(id), id);
+    service.serve();
+    Await.until(
+        "the new node has caught up",
+        () -> directory().nodes().get(id).role() != Directory.Role.JOINING);
+    if (!isLost) {
+      assertThat(service.node(3).node().consortium().obstacles()).containsKey(CHANNEL);
+      update(connection, organizations.update(peer.config(), next, approvers));
+    }
     assertThat(directory().members()).extracting(Directory.Node::id).isEqualTo(next);
   }
 
@@ -158,30 +161,39 @@ class ConsortiumTest {
         .contains("\"status\":\"active\",\"height\":1");
     assertThat(osnadmin(3).join(genesis)).startsWith("201");
     ManagedChannel connection = service.connect(3, tls(3).resolve("ca.crt"));
-    FutureTask<Void> load = load(connection);
-    awaitTraffic();
+    for (int id : founders) {
+      service.awaitAllBlocks(id, CHANNEL);
+    }
+    peer =
+        new TestPeer(
+            organizations,
+            Block.parseFrom(genesis),
+            endpoint -> basePort + 10 * Integer.parseInt(endpoint.split(":")[1]) - 6);
+    peer.awaitTraffic();
 
     // A node that runs, and leads. Then one that is lost.
     replace(0, 4, List.of(1, 2, 3), connection);
     service.node(0).node().replica().whenRetired().get(2, TimeUnit.MINUTES);
     service.stop(0);
+    awaitGateway(4);
     service.stop(1);
     ReplicaDirectory.openWithoutKeys(folder(0).resolve("replica-0")).retire();
-    awaitTraffic();
+    peer.awaitTraffic();
     replace(1, 5, List.of(2, 3, 4), connection);
     Await.until(
         "the view has followed", () -> FabricFolder.open(folder(3)).cluster().view().contains(5));
-    service.serve();
+    awaitGateway(5);
     service.stop(2); // from here on every quorum needs both new nodes
-    awaitTraffic();
-    loading = false;
-    load.get(2, TimeUnit.MINUTES);
+    peer.awaitTraffic();
+    peer.close();
+    assertThat(peer.failures).isEmpty();
+    List<ByteString> acknowledged = peer.acknowledged;
 
     AdminClient operations = AdminClient.plain(basePort + 38);
     assertThat(operations.get("/healthz")).startsWith("200");
     assertThat(operations.get("/metrics"))
         .contains(
-            "broadcast_processed_count{channel=\"shared\",status=\"SUCCESS\",type=\"CONFIG_UPDATE\"} 2.0")
+            "broadcast_processed_count{channel=\"shared\",status=\"SUCCESS\",type=\"CONFIG_UPDATE\"} 3.0")
         .contains("broadcast_enqueue_duration_bucket{channel=\"shared\"")
         .contains("ledger_blockchain_height{channel=\"shared\"}")
         .contains("participation_status{channel=\"shared\"} 1.0");
@@ -220,7 +232,16 @@ class ConsortiumTest {
     assertThat(service.verified(3, CHANNEL)).containsAll(acknowledged);
 
     for (int id : List.of(3, 4, 5)) {
-      assertThat(osnadmin(id).remove(CHANNEL)).startsWith("204");
+      assertThat(osnadmin(id).remove(CHANNEL)).startsWith("400").contains("fabric remove");
+    }
+    assertThat(directory().pending()).isEmpty();
+    try (Operator operator = new Operator(FabricFolder.open(folder(3)))) {
+      operator.approve(new Proposal.RemoveChannel(CHANNEL));
+      assertThat(operator.withdrawRemoval(CHANNEL)).isTrue();
+      assertThat(directory().pending()).isEmpty();
+    }
+    for (int id : List.of(3, 4, 5)) {
+      service.node(id).node().propose(new Proposal.RemoveChannel(CHANNEL));
     }
     assertThat(osnadmin(4).get(AdminClient.CHANNELS)).contains("\"channels\":null");
     Await.until("the channel is not served", () -> service.frontend(3).heights().isEmpty());

@@ -14,6 +14,7 @@ import dev.lockstep.fabric.TestEnvelope;
 import dev.lockstep.fabric.block.EnvelopeForm;
 import dev.lockstep.fabric.follow.CertifiedBlock;
 import dev.lockstep.fabric.ledger.Ledger;
+import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.node.Commands;
 import dev.lockstep.fabric.node.KnownEnvelopes;
 import dev.lockstep.fabric.node.OrderedBlock;
@@ -47,6 +48,7 @@ class RecordedCasesTest {
   private final Map<String, FrontendChannel> channels = new HashMap<>();
   private final List<FrontendChannel> all = new ArrayList<>();
   private OrderingService service;
+  private SigningIdentity identity = Samples.orderer(1);
 
   private void start(RulesVersion rules, String... ids) throws Exception {
     Map<String, Block> genesis = new HashMap<>();
@@ -64,7 +66,7 @@ class RecordedCasesTest {
             id,
             folder.resolve("chain-" + all.size()),
             Cases.bytes(id + "/genesis.block").toByteArray());
-    all.add(new FrontendChannel(ledger, () -> {}, List::of));
+    all.add(new FrontendChannel(ledger, -1, () -> {}, List::of));
     return all.get(all.size() - 1);
   }
 
@@ -88,9 +90,10 @@ class RecordedCasesTest {
         };
     return new Orders(
         known,
+        "raftsig10"::equals,
         new SignatureChecks(Runnable::run),
         new Submitter(group, REQUEST_BYTES, RulesVersion.V2),
-        Samples.orderer(1),
+        identity,
         Samples::nodes,
         new KnownEnvelopes(false));
   }
@@ -172,5 +175,22 @@ class RecordedCasesTest {
                 .get()
                 .status())
         .isEqualTo(Status.BAD_REQUEST);
+  }
+
+  @Test
+  void aChannelThatIsComingGetsNoFinalStatus() throws Exception {
+    assertThat(send(any -> null, "../envelopes/raftsig10/12-burst-00.pb").get().status())
+        .isEqualTo(Status.SERVICE_UNAVAILABLE);
+    assertThat(send(any -> null, "../envelopes/bft10/12-burst-00.pb").get().status())
+        .isEqualTo(Status.BAD_REQUEST);
+  }
+
+  @Test
+  void aFrontendWhoseCertificateHasExpiredSaysSo() throws Exception {
+    start(RulesVersion.V2, "maint");
+    identity = Samples.signer("extra/expired-orderer.ord", "OrdererMSP");
+
+    assertThat(send(channels::get, "maint/update.envelope").get().info())
+        .contains("its own certificate expired");
   }
 }

@@ -121,7 +121,7 @@ final class SimulatedOrdering {
           Files.readAllBytes(Samples.path("genesis/" + SimulatedWorld.CHANNEL + ".block"));
       channel =
           new FrontendChannel(
-              Ledger.open(SimulatedWorld.CHANNEL, data, genesis), () -> {}, List::of);
+              Ledger.open(SimulatedWorld.CHANNEL, data, genesis), -1, () -> {}, List::of);
       List<NodeSource> sources = new ArrayList<>();
       List<NodeIdentity> identities = new ArrayList<>();
       for (int i = 0; i < NODES; i++) {
@@ -143,6 +143,7 @@ final class SimulatedOrdering {
       orders =
           new Orders(
               any -> channel,
+              any -> false,
               new SignatureChecks(world.time),
               new Submitter(group.client(), 12 << 20, RulesVersion.V2),
               signer,

@@ -166,7 +166,7 @@ class ProposalTest extends ProposingNodes {
         .contains("another chain");
     propose(add(genesis), 0, 1, 2);
     assertThat(told).contains("joined one");
-    makeConsenters(FOUNDERS);
+    makeConsenters(List.of(3, 2, 1, 0));
     assertThat(blocks.get(1).header().getPreviousHash())
         .isEqualTo(BlockHeaders.hash(blocks.get(0).header()));
   }

@@ -10,6 +10,7 @@ import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.consortium.NodeRecord;
 import dev.lockstep.fabric.msp.MspFolder;
 import dev.lockstep.fabric.msp.SigningIdentity;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ import org.hyperledger.fabric.protos.common.Policy;
 import org.hyperledger.fabric.protos.common.SignatureHeader;
 import org.hyperledger.fabric.protos.common.SignaturePolicy;
 import org.hyperledger.fabric.protos.common.SignaturePolicyEnvelope;
+import org.hyperledger.fabric.protos.orderer.ConsensusType;
 
 /** One organization for each orderer and one of clients, with BFT channels and their updates. */
 public final class TestOrganizations {
@@ -49,6 +51,15 @@ public final class TestOrganizations {
       orderers.get(id).writeMember(folder.resolve("admin" + id), "admin", "admin");
     }
     clients.writeMember(folder.resolve("client"), "client", "client");
+  }
+
+  /** A file with the TLS authorities of all orderers. */
+  public Path authorities() throws Exception {
+    StringBuilder all = new StringBuilder();
+    for (int id = 0; id < orderers.size(); id++) {
+      all.append(Files.readString(ordererFolder(id).resolve("tls/ca.crt")));
+    }
+    return Files.writeString(folder.resolve("authorities.pem"), all);
   }
 
   public static String mspId(int id) {
@@ -154,24 +165,87 @@ public final class TestOrganizations {
   /** The update that makes these nodes the consenters, signed by these organizations' admins. */
   public Envelope update(ChannelConfig current, List<Integer> nodes, List<Integer> signers)
       throws Exception {
+    return signed(current, withNodes(orderer(current), nodes), signers);
+  }
+
+  /** The update that adds a node's organization, and leaves the consenters as they are. */
+  public Envelope addOrganization(ChannelConfig current, int id, List<Integer> signers)
+      throws Exception {
+    ConfigGroup old = orderer(current);
+    ConfigGroup added = withNodes(old, List.of(id)).getGroupsOrThrow(mspId(id));
+    return signed(current, old.toBuilder().putGroups(mspId(id), added).build(), signers);
+  }
+
+  /** The update that gives the first organizations these endpoints. */
+  public Envelope setEndpoints(ChannelConfig current, List<List<String>> endpoints)
+      throws Exception {
+    ConfigGroup.Builder next = orderer(current).toBuilder();
+    for (int id = 0; id < endpoints.size(); id++) {
+      ConfigValue own =
+          value(OrdererAddresses.newBuilder().addAllAddresses(endpoints.get(id)).build());
+      next.putGroups(
+          mspId(id),
+          next.getGroupsOrThrow(mspId(id)).toBuilder().putValues("Endpoints", own).build());
+    }
+    return signed(current, next.build(), List.of(0, 1, 2, 3));
+  }
+
+  /** The update that enters or leaves maintenance mode. */
+  public Envelope setState(ChannelConfig current, ConsensusType.State state) throws Exception {
+    ConfigGroup old = orderer(current);
+    ConsensusType type = ConsensusType.parseFrom(old.getValuesOrThrow("ConsensusType").getValue());
+    ConfigValue next = value(type.toBuilder().setState(state).build());
+    return signed(
+        current, old.toBuilder().putValues("ConsensusType", next).build(), List.of(0, 1, 2));
+  }
+
+  private static ConfigGroup orderer(ChannelConfig config) {
+    return config.config().getChannelGroup().getGroupsOrThrow("Orderer");
+  }
+
+  /** What must be written to turn one group into the other; the default instance if nothing. */
+  private static ConfigGroup writeSet(ConfigGroup old, ConfigGroup next) {
+    boolean whole = !old.getGroupsMap().keySet().equals(next.getGroupsMap().keySet());
+    ConfigGroup.Builder written = whole ? old.toBuilder().clearGroups() : ConfigGroup.newBuilder();
+    next.getValuesMap()
+        .forEach(
+            (name, value) -> {
+              ConfigValue was = old.getValuesOrThrow(name);
+              if (!was.getValue().equals(value.getValue())) {
+                written.putValues(name, value.toBuilder().setVersion(was.getVersion() + 1).build());
+              }
+            });
+    next.getPoliciesMap()
+        .forEach(
+            (name, policy) -> {
+              ConfigPolicy was = old.getPoliciesOrThrow(name);
+              if (!was.getPolicy().equals(policy.getPolicy())) {
+                written.putPolicies(
+                    name, policy.toBuilder().setVersion(was.getVersion() + 1).build());
+              }
+            });
+    next.getGroupsMap()
+        .forEach(
+            (name, group) -> {
+              ConfigGroup was = old.getGroupsOrDefault(name, null);
+              ConfigGroup below = was == null ? group : writeSet(was, group);
+              if (below.getSerializedSize() > 0 || whole) {
+                written.putGroups(name, below.getSerializedSize() > 0 ? below : was);
+              }
+            });
+    return written.build().getSerializedSize() == 0
+        ? written.build()
+        : written.setVersion(old.getVersion() + (whole ? 1 : 0)).build();
+  }
+
+  private Envelope signed(ChannelConfig current, ConfigGroup orderer, List<Integer> signers)
+      throws Exception {
     ConfigGroup root = current.config().getChannelGroup();
-    ConfigGroup old = root.getGroupsOrThrow("Orderer");
-    ConfigGroup.Builder next = withNodes(old, nodes).toBuilder().setVersion(old.getVersion() + 1);
-    next.putValues(
-        "Orderers",
-        next.getValuesOrThrow("Orderers").toBuilder()
-            .setVersion(old.getValuesOrThrow("Orderers").getVersion() + 1)
-            .build());
-    next.putPolicies(
-        "BlockValidation",
-        next.getPoliciesOrThrow("BlockValidation").toBuilder()
-            .setVersion(old.getPoliciesOrThrow("BlockValidation").getVersion() + 1)
-            .build());
     ByteString update =
         ConfigUpdate.newBuilder()
             .setChannelId(current.channelId())
             .setReadSet(root)
-            .setWriteSet(root.toBuilder().putGroups("Orderer", next.build()))
+            .setWriteSet(writeSet(root, root.toBuilder().putGroups("Orderer", orderer).build()))
             .build()
             .toByteString();
     ConfigUpdateEnvelope.Builder signed = ConfigUpdateEnvelope.newBuilder().setConfigUpdate(update);

@@ -1,4 +1,4 @@
-package dev.lockstep.fabric.folder;
+package dev.lockstep.fabric.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

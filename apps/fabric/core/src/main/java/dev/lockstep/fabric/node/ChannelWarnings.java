@@ -1,4 +1,4 @@
-package dev.lockstep.fabric.folder;
+package dev.lockstep.fabric.node;
 
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.config.ChannelConfig;
@@ -9,11 +9,11 @@ import org.jspecify.annotations.NullMarked;
 
 /** What is wrong with the first configuration of a channel, whoever the nodes are. */
 @NullMarked
-final class ChannelWarnings {
+public final class ChannelWarnings {
   private ChannelWarnings() {}
 
   /** One sentence for each problem, given the group's limit for one request. */
-  static List<String> of(ChannelConfig config, int requestBytes) {
+  public static List<String> of(ChannelConfig config, int requestBytes) {
     List<String> warnings = new ArrayList<>();
     try {
       PeerRules.checkGenesis(config);
@@ -24,7 +24,7 @@ final class ChannelWarnings {
       warnings.add(
           String.format(
               "channel %s: AbsoluteMaxBytes is %d, but envelopes above %d bytes will be refused;"
-                  + " see limits.request-bytes in cluster.yaml",
+                  + " 'lockstep fabric init --envelope-bytes' sets limits.request-bytes of a new service",
               config.channelId(), config.batch().absoluteMaxBytes(), requestBytes));
     }
     return warnings;
