@@ -105,7 +105,7 @@ final class FabricBenchCommand implements Callable<Integer> {
       names = "--gateway",
       paramLabel = "N",
       description =
-          "Submit as a peer's gateway does, with N transactions in flight: a new stream for each, to all frontends here on a BFT channel, and else to one. Replaces --streams, --window and --frontends.")
+          "Submit as a peer's gateway does, with N transactions waiting for their blocks: a new stream for each, to all frontends here on a BFT channel, and else to one. Replaces --streams, --window and --frontends.")
   private Integer gateway;
 
   @Option(

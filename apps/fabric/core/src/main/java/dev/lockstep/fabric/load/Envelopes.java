@@ -14,7 +14,6 @@ import org.hyperledger.fabric.protos.common.Payload;
 import org.hyperledger.fabric.protos.common.SignatureHeader;
 import org.hyperledger.fabric.protos.orderer.SeekInfo;
 import org.hyperledger.fabric.protos.orderer.SeekNewest;
-import org.hyperledger.fabric.protos.orderer.SeekNextCommit;
 import org.hyperledger.fabric.protos.orderer.SeekPosition;
 import org.hyperledger.fabric.protos.orderer.SeekSpecified;
 
@@ -60,10 +59,10 @@ public final class Envelopes {
     }
   }
 
-  /** A request for all blocks from the next one on. */
-  public Envelope nextBlocks() {
+  /** A request for the newest block and all later ones. */
+  public Envelope newestAndNextBlocks() {
     SeekPosition start =
-        SeekPosition.newBuilder().setNextCommit(SeekNextCommit.getDefaultInstance()).build();
+        SeekPosition.newBuilder().setNewest(SeekNewest.getDefaultInstance()).build();
     SeekPosition stop =
         SeekPosition.newBuilder().setSpecified(SeekSpecified.newBuilder().setNumber(-1L)).build();
     SeekInfo seek =

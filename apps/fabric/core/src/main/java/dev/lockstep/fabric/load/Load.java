@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,6 +47,11 @@ public final class Load {
   private final AtomicLong blocks = new AtomicLong();
   private final AtomicReference<String> failure = new AtomicReference<>();
   private final Latencies latencies = new Latencies();
+
+  /** A gateway's transactions that may still begin. SUCCESS need not mean that one is ordered. */
+  private final Semaphore transactions = new Semaphore(0);
+
+  private final CountDownLatch receiving = new CountDownLatch(1);
   private volatile boolean measuring;
   private volatile boolean over;
 
@@ -57,7 +63,8 @@ public final class Load {
    * @param dataBytes of an envelope; around it are the client's certificate and signature
    * @param window envelopes of a stream that may be unanswered
    * @param gatewayOrNull the channel's type, to submit as a peer's {@link Gateway} does. Streams
-   *     times window transactions are then in flight. Null for long streams
+   *     times window transactions are then in flight, each until its block arrives. Null for long
+   *     streams
    */
   public record Settings(
       List<InetSocketAddress> frontends,
@@ -125,8 +132,9 @@ public final class Load {
     Envelopes make = new Envelopes(settings.client, settings.channel);
     try {
       for (int i = 0; i < settings.receivers; i++) {
-        receive(connect(i), make.nextBlocks(), i == 0);
+        receive(connect(i), make.newestAndNextBlocks(), i == 0);
       }
+      receiving.await(); // so that it misses no envelope
       List<Thread> senders = new ArrayList<>();
       Gateway gateway = settings.gatewayOrNull == null ? null : gateway();
       for (int i = 0; i < settings.streams; i++) {
@@ -237,20 +245,18 @@ public final class Load {
   }
 
   private void submit(Gateway gateway, Envelopes make) {
-    Semaphore room = new Semaphore(settings.window);
+    transactions.release(settings.window);
     produce(
         make,
-        room,
+        transactions,
         envelope ->
             gateway
                 .submit(envelope)
-                .whenComplete(
-                    (done, error) -> {
-                      if (error != null) {
-                        Throwable cause = error.getCause() == null ? error : error.getCause();
-                        fail("a submission ended in " + cause.getMessage());
-                      }
-                      room.release();
+                .exceptionally(
+                    error -> {
+                      Throwable cause = error.getCause() == null ? error : error.getCause();
+                      fail("a submission ended in " + cause.getMessage());
+                      return null;
                     }));
   }
 
@@ -272,6 +278,7 @@ public final class Load {
     if (!over) {
       failure.compareAndSet(null, reason);
     }
+    receiving.countDown();
   }
 
   // ---- receivers ----------------------------------------------------------------------------
@@ -314,6 +321,10 @@ public final class Load {
             .filter(sent -> sent != null)
             .mapToLong(sent -> now - sent)
             .toArray();
+    if (settings.gatewayOrNull != null) {
+      transactions.release(taken.length);
+    }
+    receiving.countDown();
     if (measuring) {
       Arrays.stream(taken).forEach(latencies::record);
     }
