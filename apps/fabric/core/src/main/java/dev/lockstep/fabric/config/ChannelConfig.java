@@ -232,8 +232,8 @@ public final class ChannelConfig {
   }
 
   /**
-   * How long the first envelope of a block waits for others. SmartBFT goes by its own interval and
-   * ignores BatchTimeout. Commands of earlier rules still cut by BatchTimeout, so the shorter wins.
+   * The longest that an envelope waits for its block. SmartBFT goes by its own interval and ignores
+   * BatchTimeout. Commands of earlier rules still cut by BatchTimeout, so the shorter wins.
    */
   public long batchTimeoutMicros(RulesVersion rules) {
     return rules.includes(RulesVersion.V4) && hasBatchInterval()

@@ -29,6 +29,9 @@ final class BatchCutter {
   private long pendingBytes;
   private long firstMicros;
 
+  /** While nothing waits: when the next batch's timer was started ahead of it, or else 0. */
+  private long startedMicros;
+
   /**
    * Adds a message.
    *
@@ -46,7 +49,8 @@ final class BatchCutter {
       cutInto(full);
     }
     if (pending.isEmpty()) {
-      firstMicros = nowMicros;
+      firstMicros = startedMicros == 0 ? nowMicros : startedMicros;
+      startedMicros = 0;
     }
     pending.add(message);
     pendingBytes += message.countedBytes;
@@ -84,9 +88,14 @@ final class BatchCutter {
     return pending.isEmpty();
   }
 
-  /** When the first of those that wait was added, in the group's time; if any waits. */
+  /** Lets the next batch's timer run from now on, and not from its first message. None may wait. */
+  void startTimer(long nowMicros) {
+    startedMicros = nowMicros;
+  }
+
+  /** Since when the timer runs, in the group's time; 0 if it does not. */
   long firstMicros() {
-    return firstMicros;
+    return pending.isEmpty() ? startedMicros : firstMicros;
   }
 
   /** Takes up what waited elsewhere, instead of what waits here. */
@@ -94,5 +103,6 @@ final class BatchCutter {
     pending = new ArrayList<>(waiting);
     pendingBytes = waiting.stream().mapToLong(Pending::countedBytes).sum();
     this.firstMicros = firstMicros;
+    startedMicros = waiting.isEmpty() ? firstMicros : 0;
   }
 }

@@ -15,6 +15,7 @@ import dev.lockstep.fabric.node.OrderingService.ChannelTip;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,9 @@ final class ChannelSet implements Consortium.Channels {
 
   /** Blocks cut from the unverified state. A verified header confirms them by its hash chain. */
   private final HeldBlocks withheld = new HeldBlocks();
+
+  /** Channels in which the present command began a batch whose timer already ran. */
+  private final List<ChannelState> paced = new ArrayList<>();
 
   private final OrderingService.Listener listener;
   private final Consortium consortium;
@@ -117,13 +121,17 @@ final class ChannelSet implements Consortium.Channels {
   /** Adds a message to its channel's batch, and cuts the blocks that are full. */
   void order(ChannelState channel, BatchCutter.Pending message, long nowMicros, int leader) {
     boolean begins = channel.cutter.isEmpty();
+    if (begins && channel.cutter.firstMicros() != 0) {
+      paced.add(channel);
+    }
     for (List<ByteString> batch :
         channel.cutter.add(message, channel.rules.batchLimits(), nowMicros)) {
       report(channel.next(batch, false));
       begins = true;
     }
     if (verified && begins && !channel.cutter.isEmpty()) {
-      listener.onWaiting(channel.id(), channel.rules.batchTimeoutMicros(ticks), leader);
+      long passed = Math.abs(nowMicros - channel.cutter.firstMicros());
+      listener.onWaiting(channel.id(), channel.rules.batchTimeoutMicros(ticks) - passed, leader);
     }
   }
 
@@ -142,12 +150,23 @@ final class ChannelSet implements Consortium.Channels {
 
   /** The group's time alone decides which batches have waited long enough. It may be set back. */
   void cutOverdue(long nowMicros, RulesVersion version) {
-    for (ChannelState channel : channels.values()) {
-      if (!channel.cutter.isEmpty()
-          && !pause.holds(channel.id())
-          && Math.abs(nowMicros - channel.cutter.firstMicros())
-              >= channel.rules.batchTimeoutMicros(version)) {
-        cut(channel);
+    channels.values().forEach(channel -> cutIfOverdue(channel, nowMicros, version));
+  }
+
+  /** Ends a command with messages. On a quiet BFT channel they get their block immediately. */
+  void endSubmissions(long nowMicros) {
+    paced.forEach(channel -> cutIfOverdue(channel, nowMicros, RulesVersion.V4));
+    paced.clear();
+  }
+
+  private void cutIfOverdue(ChannelState channel, long nowMicros, RulesVersion version) {
+    if (!channel.cutter.isEmpty()
+        && !pause.holds(channel.id())
+        && Math.abs(nowMicros - channel.cutter.firstMicros())
+            >= channel.rules.batchTimeoutMicros(version)) {
+      cut(channel);
+      if (version.includes(RulesVersion.V4) && channel.rules.config().hasBatchInterval()) {
+        channel.cutter.startTimer(nowMicros); // SmartBFT's interval runs from its last batch too
       }
     }
   }

@@ -84,8 +84,7 @@ record ChannelSnapshot(
     out.bytes(newest.toByteArray());
     out.i64(lastConfig);
     out.bytes(config.toByteArray());
-    // Where nothing waits, what waited last must not show.
-    out.i64(pending.isEmpty() ? 0 : firstMicros);
+    out.i64(firstMicros);
     out.i64(pending.size());
     for (BatchCutter.Pending each : pending) {
       out.bytes(each.envelope().toByteArray());

@@ -279,6 +279,7 @@ public final class OrderingService
     for (byte[] each : submissions) {
       verdicts.add(submit(each, version, context));
     }
+    channels.endSubmissions(context.timestampMicros());
     return Commands.verdicts(verdicts);
   }
 

@@ -59,7 +59,8 @@ public record Migration(String done, String next, boolean harms) {
             false)
         : new Migration(
             "the chain is copied",
-            "step 3: add the address of one frontend to Endpoints, and keep the old ones",
+            "step 3: add %s to Endpoints, and keep the old ones"
+                .formatted(config.kind() == ConsensusKind.BFT ? "one frontend" : "the frontends"),
             false);
   }
 

@@ -308,5 +308,17 @@ class ProposalTest extends ProposingNodes {
     assertThat(blocks).isEmpty();
     execute(Commands.tick(RulesVersion.V4));
     assertThat(blocks).hasSize(1);
+
+    restart();
+    instance += 50_000;
+    message();
+    assertThat(blocks).as("the interval runs from the last block").hasSize(2);
+    instance += 30_000;
+    message();
+    restart();
+    assertThat(blocks).hasSize(2);
+    instance += 20_000;
+    execute(Commands.tick(RulesVersion.V4));
+    assertThat(blocks).hasSize(3);
   }
 }
