@@ -1,6 +1,7 @@
 package dev.lockstep.fabric.consortium;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.consortium.Directory.Node;
 import dev.lockstep.fabric.msp.Identity;
@@ -66,8 +67,27 @@ public final class ChannelFit {
     return null;
   }
 
+  /** Why a channel keeps the change of nodes from being cancelled, or null if it does not. */
+  static @Nullable String refusalOfCancellation(
+      ChannelConfig config, Directory directory, RulesVersion rules) {
+    if (needsJoiner(config, directory)) {
+      return "the BlockValidation policy of channel "
+          + config.channelId()
+          + " needs the new node; update the channel first";
+    }
+    for (Node node : directory.members()) {
+      if (rules.includes(RulesVersion.V4)
+          && node.role() == Directory.Role.LEAVING
+          && node.record() != null
+          && !Outsiders.isKnown(config, node)) {
+        return Outsiders.describe(node, config) + " and would stay; update the channel first";
+      }
+    }
+    return null;
+  }
+
   /** Whether blocks can be made valid with the node that is joining, and not without it. */
-  static boolean needsJoiner(ChannelConfig config, Directory directory) {
+  private static boolean needsJoiner(ChannelConfig config, Directory directory) {
     return problemWithAll(config, directory.members()) != null
         && problemWithAll(config, directory.present()) == null;
   }

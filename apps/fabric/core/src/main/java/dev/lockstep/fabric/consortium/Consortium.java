@@ -440,23 +440,9 @@ public final class Consortium {
       return Outcome.refused("no change of nodes is in progress");
     }
     for (String id : channels.ids()) {
-      if (removed.contains(id)) {
-        continue;
-      }
-      ChannelConfig config = Objects.requireNonNull(channels.config(id));
-      if (ChannelFit.needsJoiner(config, directory())) {
-        return Outcome.refused(
-            "the BlockValidation policy of channel "
-                + id
-                + " needs the new node; update the channel first");
-      }
-      for (Node node : rules.includes(RulesVersion.V4) ? nodes.values() : List.<Node>of()) {
-        if (node.role() == Role.LEAVING
-            && node.record() != null
-            && !Outsiders.isKnown(config, node)) {
-          return Outcome.refused(
-              Outsiders.describe(node, config) + " and would stay; update the channel first");
-        }
+      if (!removed.contains(id)) {
+        ChannelConfig config = Objects.requireNonNull(channels.config(id));
+        require(ChannelFit.refusalOfCancellation(config, directory(), rules));
       }
     }
     Outcome outcome = approvals.approve(approval, null);

@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -199,7 +198,7 @@ final class CopyFilter {
   private void sweepSoon() {
     if (!sweeps && !waiting.isEmpty()) {
       sweeps = true;
-      Future<?> unused = timer.schedule(this::sweep, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+      timer.schedule(this::sweep, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -252,17 +251,16 @@ final class CopyFilter {
         waiting.remove(digest, this);
       }
       long since = nanos.getAsLong();
-      Future<?> unused =
-          orders
-              .apply(envelope)
-              .thenAccept(
-                  answer -> {
-                    // Nobody was to submit an envelope that is refused.
-                    if (answer.status() == Status.SUCCESS) {
-                      onSubmitted(since, isLate ? ahead : List.of());
-                    }
-                    verdict.complete(answer);
-                  });
+      orders
+          .apply(envelope)
+          .thenAccept(
+              answer -> {
+                // Nobody was to submit an envelope that is refused.
+                if (answer.status() == Status.SUCCESS) {
+                  onSubmitted(since, isLate ? ahead : List.of());
+                }
+                verdict.complete(answer);
+              });
     }
   }
 }

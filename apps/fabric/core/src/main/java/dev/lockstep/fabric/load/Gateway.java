@@ -173,12 +173,11 @@ public final class Gateway implements AutoCloseable {
     call.request(1);
     call.sendMessage(envelope);
     // Only now, because a call must not be used by two threads at a time.
-    CompletableFuture<?> unused =
-        reply.whenComplete(
-            (message, failure) -> {
-              call.cancel(null, ANSWERED);
-              answers.accept(failure == null ? parse(message) : failed(failure));
-            });
+    reply.whenComplete(
+        (message, failure) -> {
+          call.cancel(null, ANSWERED);
+          answers.accept(failure == null ? parse(message) : failed(failure));
+        });
   }
 
   private static BroadcastResponse parse(byte[] message) {

@@ -231,6 +231,10 @@ class ConsortiumTest {
     }
     assertThat(service.verified(3, CHANNEL)).containsAll(acknowledged);
 
+    removeChannel();
+  }
+
+  private void removeChannel() throws Exception {
     for (int id : List.of(3, 4, 5)) {
       assertThat(osnadmin(id).remove(CHANNEL)).startsWith("400").contains("fabric remove");
     }
