@@ -51,8 +51,11 @@ public final class Outsiders {
           && node.role() != Role.LEAVING
           && isKnown(current, node)
           && !next.msps().has(record.mspId())) {
-        return "the update removes %s, whose node %d would still get every block; approve the node's removal first"
-            .formatted(record.mspId(), node.id());
+        return "the update removes "
+            + record.mspId()
+            + ", whose node "
+            + node.id()
+            + " would still get every block; approve the node's removal first";
       }
     }
     return null;
@@ -60,7 +63,12 @@ public final class Outsiders {
 
   /** Says that a registered node is not known to a channel. */
   public static String describe(Node node, ChannelConfig config) {
-    return "node %d (%s) is in no organisation of channel %s"
-        .formatted(node.id(), Objects.requireNonNull(node.record()).mspId(), config.channelId());
+    String mspId = Objects.requireNonNull(node.record()).mspId();
+    return "node "
+        + node.id()
+        + " ("
+        + mspId
+        + ") is in no organisation of channel "
+        + config.channelId();
   }
 }

@@ -15,7 +15,6 @@ import dev.lockstep.fabric.node.OrderingService.ChannelTip;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -47,9 +46,6 @@ final class ChannelSet implements Consortium.Channels {
 
   /** Blocks cut from the unverified state. A verified header confirms them by its hash chain. */
   private final HeldBlocks withheld = new HeldBlocks();
-
-  /** Channels in which the present command began a batch whose timer already ran. */
-  private final List<ChannelState> paced = new ArrayList<>();
 
   private final OrderingService.Listener listener;
   private final Consortium consortium;
@@ -121,9 +117,7 @@ final class ChannelSet implements Consortium.Channels {
   /** Adds a message to its channel's batch, and cuts the blocks that are full. */
   void order(ChannelState channel, BatchCutter.Pending message, long nowMicros, int leader) {
     boolean begins = channel.cutter.isEmpty();
-    if (begins && channel.cutter.firstMicros() != 0) {
-      paced.add(channel);
-    }
+
     for (List<ByteString> batch :
         channel.cutter.add(message, channel.rules.batchLimits(), nowMicros)) {
       report(channel.next(batch, false));
@@ -153,10 +147,14 @@ final class ChannelSet implements Consortium.Channels {
     channels.values().forEach(channel -> cutIfOverdue(channel, nowMicros, version));
   }
 
-  /** Ends a command with messages. On a quiet BFT channel they get their block immediately. */
-  void endSubmissions(long nowMicros) {
+  /** Orders a command's messages. On a quiet BFT channel they get their block immediately. */
+  void orderAll(Runnable submissions, long nowMicros) {
+    List<ChannelState> paced =
+        channels.values().stream()
+            .filter(each -> each.cutter.isEmpty() && each.cutter.firstMicros() != 0)
+            .toList();
+    submissions.run();
     paced.forEach(channel -> cutIfOverdue(channel, nowMicros, RulesVersion.V4));
-    paced.clear();
   }
 
   private void cutIfOverdue(ChannelState channel, long nowMicros, RulesVersion version) {

@@ -276,10 +276,9 @@ public final class OrderingService
   private byte[] submit(List<byte[]> submissions, RulesVersion version, MessageContext context) {
     admission.verifyAhead(submissions);
     List<Verdict> verdicts = new ArrayList<>(submissions.size());
-    for (byte[] each : submissions) {
-      verdicts.add(submit(each, version, context));
-    }
-    channels.endSubmissions(context.timestampMicros());
+    channels.orderAll(
+        () -> submissions.forEach(each -> verdicts.add(submit(each, version, context))),
+        context.timestampMicros());
     return Commands.verdicts(verdicts);
   }
 
