@@ -24,8 +24,8 @@ class RulesSwitchTest extends GroupTest {
   @Test
   void aGroupSwitchesOnceAndARestoreKeepsThat() throws IOException {
     startOne("--rules 1");
-    assertThat(group.ok("view @g show")).contains("rules version 1", "upgrade-rules");
-    assertThat(group.ok("status @g")).contains("upgrade-rules");
+    assertThat(group.ok("view @g show")).contains("rules version 1", "lockstep upgrade");
+    assertThat(group.ok("status @g")).contains("lockstep upgrade");
     group.ok("backup @g/replica-0 @b");
     group.ok("view @g upgrade-rules --propose @p");
     assertThat(group.approve("@g", "@p"))
@@ -34,7 +34,7 @@ class RulesSwitchTest extends GroupTest {
     group.ok("view @g submit @p");
 
     assertThat(group.json("view @g show").path("revoked").asInt()).isZero();
-    assertThat(group.ok("status @g")).contains("version 2").doesNotContain("upgrade-rules");
+    assertThat(group.ok("status @g")).contains("rules version 2", "lockstep upgrade");
     loseData(0);
     assertThat(restore("@b", "")).doesNotContain("revocations:");
     assertThat(rules()).isEqualTo(2);

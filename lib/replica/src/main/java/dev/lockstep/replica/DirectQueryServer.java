@@ -11,6 +11,7 @@ import dev.lockstep.network.wire.HealthQuery;
 import dev.lockstep.network.wire.ProgressQuery;
 import dev.lockstep.network.wire.RulesQuery;
 import dev.lockstep.network.wire.ServiceRange;
+import dev.lockstep.network.wire.StatusQuery;
 import dev.lockstep.network.wire.VersionsQuery;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
@@ -21,6 +22,7 @@ import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.view.Limits;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -33,17 +35,23 @@ import org.jspecify.annotations.Nullable;
 final class DirectQueryServer {
   private static final int MAX_QUERY_BYTES = 64 << 10;
 
+  /** However many clients ask, the protocol loop makes only one status in this time. */
+  private static final long STATUS_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
   private final Object service;
   private final boolean signs;
   private final ProtocolLoop protocol;
   private final ServiceExecutor executor;
   private final ServiceWatch watch;
   private final StatusReport status;
+  private final StatusPage page;
   private final Transport out;
   private final NoteSigner notes;
   private final Executor worker;
   private final ServiceFailures failures;
   private final DirectQuerySlots slots = new DirectQuerySlots();
+  private DirectQuery.Answer lastStatus = DirectQuery.Answer.later();
+  private long lastStatusAt = System.nanoTime() - STATUS_NANOS;
 
   /** Answers leave through {@code out}, where a test's interceptor sees them like any reply. */
   DirectQueryServer(
@@ -52,6 +60,7 @@ final class DirectQueryServer {
       ServiceExecutor executor,
       ServiceWatch watch,
       StatusReport status,
+      StatusPage page,
       Transport out,
       Executor worker,
       ReplicaCounters counters) {
@@ -61,6 +70,7 @@ final class DirectQueryServer {
     this.executor = executor;
     this.watch = watch;
     this.status = status;
+    this.page = page;
     this.out = out;
     this.worker = worker;
     notes = new NoteSigner(given.cluster.domains().now(), new ReplicaSigner(given.credentials));
@@ -109,6 +119,7 @@ final class DirectQueryServer {
       return service instanceof DirectQueries
               || asks(query, RulesQuery.QUESTION)
               || asks(query, HealthQuery.QUESTION)
+              || asks(query, StatusQuery.QUESTION)
               || asks(query, ProgressQuery.QUESTION)
               || asks(query, ServiceRange.QUESTION)
               || asks(query, VersionsQuery.QUESTION)
@@ -123,6 +134,21 @@ final class DirectQueryServer {
 
   private static boolean asks(DirectQuery query, Bytes question) {
     return !query.attest() && query.query().equals(question);
+  }
+
+  private DirectQuery.Answer statusForClients() {
+    if (System.nanoTime() - lastStatusAt >= STATUS_NANOS) {
+      byte[] answer =
+          StatusQuery.encode(page.forClients(status.onLoop(), status::groupNow).toString());
+      lastStatus =
+          answer.length
+                  < Math.min(
+                      StatusQuery.MAX_ANSWER_BYTES, protocol.view().limits().replyCacheBytes())
+              ? new DirectQuery.Answer(DirectQuery.Status.ANSWERED, answer)
+              : DirectQuery.Answer.refused("its status does not fit into a reply");
+      lastStatusAt = System.nanoTime();
+    }
+    return lastStatus;
   }
 
   /** An admitted query, from the read queue to its reply. */
@@ -141,6 +167,9 @@ final class DirectQueryServer {
         return;
       } else if (asks(query, HealthQuery.QUESTION)) {
         finish(new DirectQuery.Answer(DirectQuery.Status.ANSWERED, status.summary(core).encode()));
+        return;
+      } else if (asks(query, StatusQuery.QUESTION)) {
+        finish(statusForClients());
         return;
       } else if (asks(query, ProgressQuery.QUESTION)) {
         finish(new DirectQuery.Answer(DirectQuery.Status.ANSWERED, status.progress().encode()));

@@ -118,6 +118,11 @@ public final class HistoryReplay {
         : Optional.of(newest.lastCode() == ServiceCode.of(service));
   }
 
+  /** The fingerprint of a service's code, as a replica that runs it reports it in its status. */
+  public static String fingerprint(Class<?> service) throws IOException {
+    return ServiceCode.text(ServiceCode.of(service));
+  }
+
   /**
    * The code that made the history. It runs first if it keeps state in fields, whose snapshots are
    * then compared, or if digests are missing, as in data of release 0.4. New code must read each

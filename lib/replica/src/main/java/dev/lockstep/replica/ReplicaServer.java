@@ -13,6 +13,7 @@ import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -103,6 +104,11 @@ final class ReplicaServer {
 
   private void listen() throws IOException {
     ProtocolLoop protocol = parts.protocol();
+    StatusPage page =
+        new StatusPage(
+            Instant.now(),
+            parts.serviceWatch()::addTo,
+            given.innermost() instanceof StateSize size ? size : null);
     DirectQueryServer direct =
         new DirectQueryServer(
             given,
@@ -110,6 +116,7 @@ final class ReplicaServer {
             parts.executor(),
             parts.serviceWatch(),
             status(),
+            page,
             parts.actions(),
             parts.reader(),
             parts.counters());
@@ -123,7 +130,7 @@ final class ReplicaServer {
     protocol.loop().repeat(() -> poll.look(parts.newestView(), protocol.connected()), 1000);
     clientAddress = listener.start().join();
     if (given.settings.adminPort() != ReplicaSettings.NO_ADMIN) {
-      AdminServer server = adminServer();
+      AdminServer server = adminServer(page);
       admin = server;
       server.bindTo(metrics.registry());
     }
@@ -192,7 +199,7 @@ final class ReplicaServer {
     }
   }
 
-  private AdminServer adminServer() throws IOException {
+  private AdminServer adminServer(StatusPage page) throws IOException {
     ReplicaSettings settings = given.settings;
     return new AdminServer(
         failStop,
@@ -201,9 +208,8 @@ final class ReplicaServer {
         List.of(settings.adminHost(), given.cluster.member(self).host()),
         status()::ask,
         status()::group,
-        parts.serviceWatch()::addTo,
-        metrics::scrape,
-        given.innermost() instanceof StateSize size ? size : null);
+        page,
+        metrics::scrape);
   }
 
   /** How the votes were found. */

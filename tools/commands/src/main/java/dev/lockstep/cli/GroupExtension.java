@@ -3,10 +3,12 @@ package dev.lockstep.cli;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.cli.backup.BackupState;
+import dev.lockstep.cli.cluster.ApplicationUpgrade;
 import dev.lockstep.cli.cluster.Loss;
 import dev.lockstep.cli.cluster.NodeProcesses;
 import dev.lockstep.cli.cluster.Receipts;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.ViewChange;
@@ -110,6 +112,20 @@ public interface GroupExtension {
   /** What an operator must do once the group has a new member, as a sentence. */
   default Optional<String> adviceForNewMembers() {
     return Optional.empty();
+  }
+
+  /**
+   * Whether its nodes hold the managers' keys, so that an operator cannot switch the group's rules.
+   */
+  default boolean isManagedByNodes() {
+    return false;
+  }
+
+  /**
+   * The switches to this release's rules that the application has still to make. Changes nothing.
+   */
+  default List<ApplicationUpgrade> upgrades(ClusterDirectory directory) throws IOException {
+    return List.of();
   }
 
   /** The application's command with this statement, if it has one. */

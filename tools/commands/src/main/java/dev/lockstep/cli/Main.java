@@ -6,12 +6,14 @@ import dev.lockstep.cli.backup.BackupCommand;
 import dev.lockstep.cli.backup.LogCommand;
 import dev.lockstep.cli.backup.RestoreCommand;
 import dev.lockstep.cli.cluster.LeaderCommand;
+import dev.lockstep.cli.cluster.MayStopCommand;
 import dev.lockstep.cli.cluster.OutOfMemoryExit;
 import dev.lockstep.cli.cluster.RepairCommand;
 import dev.lockstep.cli.cluster.ReplayCommand;
 import dev.lockstep.cli.cluster.ReplicaCommand;
 import dev.lockstep.cli.cluster.RollCommand;
 import dev.lockstep.cli.cluster.UpCommand;
+import dev.lockstep.cli.cluster.UpgradeCommand;
 import dev.lockstep.cli.keys.ClientAuthorityCommand;
 import dev.lockstep.cli.keys.ClientCertCommand;
 import dev.lockstep.cli.keys.ClientRevokeCommand;
@@ -81,6 +83,8 @@ public final class Main implements Runnable {
           TrustCommand.class,
           DownCommand.class,
           RollCommand.class,
+          MayStopCommand.class,
+          UpgradeCommand.class,
           RepairCommand.class,
           ReplayCommand.class,
           ReplicaCommand.class,

@@ -3,32 +3,37 @@ package dev.lockstep.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.lockstep.cli.cluster.GroupFolder;
+import dev.lockstep.cli.cluster.GroupLines;
 import dev.lockstep.cli.cluster.HealthLines;
+import dev.lockstep.cli.cluster.RemoteReplicas;
 import dev.lockstep.cli.cluster.ReplicaVersions;
 import dev.lockstep.cli.cluster.ServiceCodeLines;
 import dev.lockstep.cli.options.BuildVersion;
-import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.cli.view.ViewUpgradeRulesCommand;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.Contact;
 import dev.lockstep.launch.AdminClient;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The {@code lockstep status} command. */
@@ -36,8 +41,7 @@ import picocli.CommandLine.Spec;
     name = "status",
     description = {
       "Show the status of each replica of a cluster.",
-      "Queries the admin endpoints of the replicas whose folders are here. The"
-          + " exit code is 0 if all of them are healthy, and 1 if not."
+      "Asks the replicas whose folders are here through their admin endpoints. If DIR has a client, it asks the others through their client ports. The exit code is 0 if the replicas in DIR are healthy, and 1 if not. Where DIR has none, it covers the whole group."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -61,7 +65,8 @@ public final class StatusCommand implements Callable<Integer> {
     {"ROLE", "role"}
   };
 
-  @Mixin private ClusterArgument folder;
+  @Parameters(index = "0", paramLabel = "DIR", description = GroupFolder.HELP)
+  private Path path;
 
   @Option(names = "--json", description = "Print one JSON object.")
   private boolean json;
@@ -73,35 +78,61 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    ClusterDirectory directory = folder.open();
+    GroupFolder folder = new GroupFolder(path);
+    ClusterDirectory directory = folder.directory();
     ClusterConfig cluster = directory.cluster();
     Map<Integer, LocalReplica> here = new LinkedHashMap<>();
-    for (LocalReplica replica : LocalReplicas.of(directory)) {
+    for (LocalReplica replica : folder.replicas()) {
       here.put(replica.id(), replica);
     }
+    Optional<GroupLines> group = Optional.empty();
+    String unasked = "";
+    if (!directory.group().stream().allMatch(member -> here.containsKey(member.id()))) {
+      try (RemoteReplicas remote = folder.connect()) {
+        group = Optional.of(new GroupLines(remote.survey()));
+      } catch (IOException e) {
+        if (here.isEmpty()) {
+          throw e;
+        }
+        unasked = "The replicas elsewhere were not asked: " + e.getMessage() + ".";
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new IOException("the status was interrupted", e);
+      }
+    }
+    View view = group.map(each -> each.survey().view()).orElseGet(directory::view);
     // At once: each may take its time not to answer.
     List<ObjectNode> rows =
-        directory.group().parallelStream()
+        view.everybody().map(each -> Contact.of(each, cluster)).toList().parallelStream()
             .map(member -> row(member, here.get(member.id())))
             .collect(Collectors.toCollection(ArrayList::new));
-    int faults = updateFromReplicas(directory, rows);
+    int faults = updateFromReplicas(view, rows);
+    group.ifPresent(
+        each -> rows.stream().filter(StatusCommand::isElsewhere).forEach(each::addToRow));
     long healthy = rows.stream().filter(row -> row.path("healthy").asBoolean()).count();
     if (json) {
       ObjectNode all = JsonNodeFactory.instance.objectNode();
       all.put("cluster", cluster.name());
       all.put("faults", faults);
-      all.put("rules", rules(directory, rows));
+      all.put("rules", rules(view, rows));
       all.put("mixed", new ReplicaVersions(rows).isMixed());
       all.put("healthy", healthy);
       all.put("degraded", degraded(rows));
       HealthLines.spare(rows).ifPresent(spare -> all.put("spare", spare));
+      group.ifPresent(each -> all.set("group", each.json()));
       all.putArray("replicas").addAll(rows);
       Json.print(spec.commandLine().getOut(), all);
     } else {
-      print(directory, rows, healthy - degraded(rows), faults);
+      print(directory, rows, group, faults, rules(view, rows));
+      if (!unasked.isEmpty()) {
+        spec.commandLine().getOut().printf("%s%n", unasked).flush();
+      }
       for (LocalReplica replica : here.values()) {
         replica.printUnfinished(spec.commandLine().getOut());
       }
+    }
+    if (here.isEmpty()) {
+      return group.orElseThrow().isHealthy() ? 0 : NOT_ALL;
     }
     long local = rows.stream().filter(row -> here.containsKey(row.path("replica").asInt())).count();
     return local > 0 && healthy == local && degraded(rows) == 0 ? 0 : NOT_ALL;
@@ -111,8 +142,7 @@ public final class StatusCommand implements Callable<Integer> {
    * Lists the replicas of the newest view, with their roles, and returns its f. On a machine
    * without clients the file of views is behind, and a replica here knows better.
    */
-  private static int updateFromReplicas(ClusterDirectory directory, List<ObjectNode> rows) {
-    View known = directory.view();
+  private static int updateFromReplicas(View known, List<ObjectNode> rows) {
     JsonNode newest =
         rows.stream()
             .filter(row -> row.has("members") && row.path("view").asInt() > known.id())
@@ -139,6 +169,17 @@ public final class StatusCommand implements Callable<Integer> {
     return newest == null ? known.faults() : newest.path("faults").asInt();
   }
 
+  private static boolean isElsewhere(JsonNode row) {
+    return row.path("state").asText().equals("elsewhere");
+  }
+
+  private static String health(JsonNode row) {
+    if (row.path("healthy").asBoolean() && !row.path("confirmed").asBoolean(true)) {
+      return "UNCONFIRMED";
+    }
+    return isDegraded(row) ? "DEGRADED" : text(row.path("healthy"));
+  }
+
   private static boolean isDegraded(JsonNode row) {
     return row.path("healthy").asBoolean() && row.path("degraded").asBoolean();
   }
@@ -147,10 +188,10 @@ public final class StatusCommand implements Callable<Integer> {
     return rows.stream().filter(StatusCommand::isDegraded).count();
   }
 
-  private static int rules(ClusterDirectory directory, List<ObjectNode> rows) {
+  private static int rules(View view, List<ObjectNode> rows) {
     return rows.stream()
         .mapToInt(row -> row.path("rules").asInt())
-        .reduce(directory.view().rulesVersion(), Math::max);
+        .reduce(view.rulesVersion(), Math::max);
   }
 
   private static ObjectNode row(ClusterConfig.Member member, LocalReplica replica) {
@@ -177,28 +218,38 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  private void print(ClusterDirectory directory, List<ObjectNode> rows, long healthy, int faults) {
+  private void print(
+      ClusterDirectory directory,
+      List<ObjectNode> found,
+      Optional<GroupLines> group,
+      int faults,
+      int rules)
+      throws IOException {
+    List<ObjectNode> rows =
+        group.map(each -> found.stream().map(each::shown).toList()).orElse(found);
     List<String[]> lines = new ArrayList<>();
     lines.add(Arrays.stream(COLUMNS).map(column -> column[0]).toArray(String[]::new));
     for (ObjectNode row : rows) {
       lines.add(
           Arrays.stream(COLUMNS)
-              .map(
-                  column ->
-                      column[1].equals("healthy") && isDegraded(row)
-                          ? "DEGRADED"
-                          : text(row.path(column[1])))
+              .map(column -> column[1].equals("healthy") ? health(row) : text(row.path(column[1])))
               .toArray(String[]::new));
     }
     PrintWriter out = spec.commandLine().getOut();
-    long elsewhere =
-        rows.stream().filter(row -> row.path("state").asText().equals("elsewhere")).count();
+    List<Integer> elsewhere =
+        found.stream()
+            .filter(StatusCommand::isElsewhere)
+            .map(row -> row.path("replica").asInt())
+            .toList();
+    boolean isWhole = elsewhere.isEmpty() || (group.isPresent() && elsewhere.size() == rows.size());
+    List<ObjectNode> counted =
+        isWhole ? rows : found.stream().filter(row -> !isElsewhere(row)).toList();
     out.printf(
         "Cluster %s: %d of %d replicas %s, %d may be faulty.%n",
         directory.cluster().name(),
-        healthy,
-        rows.size() - elsewhere,
-        elsewhere == 0 ? "healthy" : "in this folder healthy, " + elsewhere + " elsewhere",
+        counted.stream().filter(row -> health(row).equals("yes")).count(),
+        counted.size(),
+        isWhole ? "healthy" : "in this folder healthy, " + elsewhere.size() + " elsewhere",
         faults);
     for (String[] line : lines) {
       StringBuilder text = new StringBuilder();
@@ -242,14 +293,21 @@ public final class StatusCommand implements Callable<Integer> {
       }
     }
     HealthLines.of(rows).forEach(out::println);
+    if (group.isPresent()) {
+      group.get().lines(elsewhere).forEach(out::println);
+    } else {
+      HealthLines.spare(rows).ifPresent(spare -> out.println(HealthLines.describeSpare(spare)));
+    }
     new ReplicaVersions(rows).lines().forEach(out::println);
-    boolean hasManagers = directory.view().managers().needed() > 0;
+    boolean hasManagers =
+        directory.view().managers().needed() > 0
+            && !Applications.extensionOf(directory).isManagedByNodes();
     ServiceCodeLines.of(rows, hasManagers).forEach(out::println);
-    int rules = rules(directory, rows);
+
     out.printf(
         "The group runs under %s.%n",
         hasManagers ? ViewUpgradeRulesCommand.describe(rules) : "rules version " + rules);
-    Applications.all().forEach(application -> application.afterStatus(directory, rows, out));
+    Applications.all().forEach(application -> application.afterStatus(directory, found, out));
     out.flush();
   }
 

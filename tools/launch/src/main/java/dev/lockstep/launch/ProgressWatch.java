@@ -73,6 +73,11 @@ public final class ProgressWatch {
         log, hasPassed(timeout.multipliedBy(MAX_HEARSAY_TIMEOUTS), began) ? List.of() : claimed);
   }
 
+  /** The same for a replica whose log is not on this machine. */
+  public Optional<String> hear(int replica, List<Progress> claimed) throws IOException {
+    return hear(Path.of("/dev/null", Integer.toString(replica)), claimed);
+  }
+
   /** Ends the standstill. */
   void advance() {
     advancedAt = nanos.getAsLong();

@@ -68,6 +68,13 @@ public final class BackupCommand implements Callable<Integer> {
       description = "Fail, and keep an earlier backup in OUT, unless the new one is recent.")
   private boolean requiresRecent;
 
+  @Option(
+      names = "--keep",
+      paramLabel = "N",
+      description =
+          "For scheduled jobs: make the backup in a new folder inside OUT, point OUT/latest to it, and delete all but the newest N. Implies --require-recent, and fails if the replica has diverged.")
+  private Integer keep;
+
   @Option(names = "--json", description = "Print one JSON object.")
   private boolean json;
 
@@ -79,6 +86,21 @@ public final class BackupCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     ReplicaDirectory replica = ReplicaDirectory.openWithoutKeys(folder);
+    if (keep == null) {
+      backUp(replica);
+      return 0;
+    } else if (keep < 1) {
+      throw new IOException("--keep is " + keep + " but must be at least 1");
+    }
+    BackupSeries series = new BackupSeries(target);
+    target = series.next(Instant.now());
+    requiresRecent = true;
+    backUp(replica);
+    series.add(target, keep);
+    return 0;
+  }
+
+  private void backUp(ReplicaDirectory replica) throws IOException {
     LocalReplica source = new LocalReplica(replica);
     ClusterConfig cluster = replica.cluster();
     Path data = LogCommand.data(replica);
@@ -129,6 +151,11 @@ public final class BackupCommand implements Callable<Integer> {
       Backup.copyServiceFiles(work, replica, data, work);
       found = found.and(DivergenceMarks.read(data)); // it may have diverged during the copy
       out.requireNoWorse(found, source);
+      if (keep != null && (found.state() > 0 || source.ask().divergence().isPresent())) {
+        throw new CommandFailure(
+            "no backup was made, because this replica differs from others since instance "
+                + found.first());
+      }
       DivergenceMarks.write(work.resolve(Backup.STATE), found);
       BackupManifest.write(work, replica.clusterFile(), made.lastDecision(), isRecent);
       out.commit(made.lastDecision());
@@ -153,7 +180,6 @@ public final class BackupCommand implements Callable<Integer> {
       warn("this backup may lack acknowledged writes: " + staleness(recency, made));
     }
     report(made, provenance, found, recency, time);
-    return 0;
   }
 
   private static String staleness(Recency recency, StateCopy.Result made) {

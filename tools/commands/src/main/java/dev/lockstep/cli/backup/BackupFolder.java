@@ -30,6 +30,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class BackupFolder implements Closeable {
+  static final String SCRATCH = ".unfinished-backup";
+
   private final Path target;
 
   /** Holds the next three. A run that gets the lock may clear away what a dead one left. */
@@ -46,7 +48,7 @@ final class BackupFolder implements Closeable {
   /** Keeps other runs out until it is closed. */
   BackupFolder(Path given) throws IOException {
     target = Files.exists(given) ? given.toRealPath() : given;
-    scratch = target.resolveSibling(target.getFileName() + ".unfinished-backup");
+    scratch = target.resolveSibling(target.getFileName() + SCRATCH);
     work = scratch.resolve("new");
     old = scratch.resolve("old");
     lockFile = scratch.resolve("lock");

@@ -159,6 +159,15 @@ public record ChosenService(ServiceRecord named, boolean isChange, boolean accep
     }
   }
 
+  /** As a replica that runs this code reports it. Runs none of the service's code. */
+  String fingerprint() throws IOException {
+    try (URLClassLoader loader = loader()) {
+      return HistoryReplay.fingerprint(Class.forName(className(named.service()), false, loader));
+    } catch (ClassNotFoundException e) {
+      throw new IOException("there is no class " + named.service(), e);
+    }
+  }
+
   /** The quota that {@code init} chose, or 0. A user's service may have one that it did not. */
   private static long firstQuota(
       Executable service, ClusterConfig cluster, GroupExtension extension) {

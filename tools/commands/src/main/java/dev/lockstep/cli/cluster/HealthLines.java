@@ -53,14 +53,13 @@ public final class HealthLines {
     for (int peer : divergedElsewhere(rows)) {
       lines.add("Replica " + peer + " has diverged; 'lockstep status' on its machine says more.");
     }
-    spare(rows)
-        .ifPresent(
-            spare ->
-                lines.add(
-                    spare < 0
-                        ? "The members that can vote are NO QUORUM."
-                        : "Members to spare: " + spare + "."));
     return lines;
+  }
+
+  public static String describeSpare(int spare) {
+    return spare < 0
+        ? "The members that can vote are NO QUORUM."
+        : "Members to spare: " + spare + ".";
   }
 
   /** Those that answered here say it themselves. */
@@ -68,7 +67,10 @@ public final class HealthLines {
     Set<Integer> diverged = new TreeSet<>();
     rows.forEach(row -> diverged.addAll(Redundancy.ids(row.path("divergedPeers"))));
     rows.stream()
-        .filter(row -> row.has("divergedAt"))
+        .filter(
+            row ->
+                row.has("divergedAt")
+                    || row.path("conditions").findValuesAsText("code").contains("diverged"))
         .forEach(row -> diverged.remove(row.path("replica").asInt()));
     return diverged;
   }

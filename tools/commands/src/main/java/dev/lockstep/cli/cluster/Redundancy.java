@@ -3,8 +3,8 @@ package dev.lockstep.cli.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.StopCheck;
 import dev.lockstep.launch.GroupSession;
-import dev.lockstep.launch.Quorum;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.View;
 import java.util.ArrayList;
@@ -12,21 +12,17 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Whether the group can go on without one replica. That replica is asked: it is connected to all
- * others, wherever they run, and receives their heartbeats.
- *
- * @param view has the right members, weights and f
- * @param available the other members that can vote now, and reach each other
- */
+/** Reads from a replica's status whether the group can go on without it. */
 @NullMarked
-record Redundancy(int replica, View view, List<Integer> available) {
+final class Redundancy {
+  private Redundancy() {}
+
   /** Reads the answer of a replica to {@code /status}. */
-  static Redundancy of(JsonNode status, ClusterDirectory directory) {
+  static StopCheck of(JsonNode status, ClusterDirectory directory) {
     int replica = status.path("replica").asInt();
     if (!status.has("available")) {
       // An older release reports only its connections and the number of its view.
-      return new Redundancy(replica, known(status, directory), ids(status.path("connected")));
+      return new StopCheck(replica, known(status, directory), ids(status.path("connected")));
     }
     List<View.Member> members = new ArrayList<>();
     for (JsonNode member : status.path("members")) {
@@ -44,7 +40,7 @@ record Redundancy(int replica, View view, List<Integer> available) {
             GroupSession.ids(members),
             first.regencyBase(),
             first.limits());
-    return new Redundancy(
+    return new StopCheck(
         replica, view, ids(status.path(status.has("working") ? "working" : "available")));
   }
 
@@ -66,24 +62,5 @@ record Redundancy(int replica, View view, List<Integer> available) {
     List<Integer> ids = new ArrayList<>();
     array.forEach(id -> ids.add(id.asInt()));
     return ids;
-  }
-
-  /** Whether there is no quorum without the replica even when all others are up. */
-  boolean isEssential() {
-    return !Quorum.isFormed(view, Quorum.membersWithout(view, List.of(replica)));
-  }
-
-  /** Whether stopping it now costs no more than stopping it ever must. */
-  boolean mayStop() {
-    return isEssential() ? isQuorumWithIt() : Quorum.isFormed(view, available);
-  }
-
-  private boolean isQuorumWithIt() {
-    return Quorum.isFormed(view, Stream.concat(available.stream(), Stream.of(replica)).toList());
-  }
-
-  /** The other members that are down, out of reach or behind. */
-  List<Integer> unavailable() {
-    return Quorum.membersWithout(view, available).stream().filter(id -> id != replica).toList();
   }
 }

@@ -12,6 +12,7 @@ import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ServiceRecord;
+import dev.lockstep.config.StopCheck;
 import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.LocalProcesses;
 import dev.lockstep.launch.ProcessSpec;
@@ -158,7 +159,7 @@ public final class RepairCommand implements Callable<Integer> {
       AdminClient.Answer answer = witness.ask();
       JsonNode status = answer.statusOrNull();
       if (status != null && status.has("divergedPeers") && status.has("available")) {
-        Redundancy group = Redundancy.of(status, directory);
+        StopCheck group = Redundancy.of(status, directory);
         Set<Integer> diverged = new TreeSet<>(Redundancy.ids(status.path("divergedPeers")));
         diverged.addAll(repaired);
         if (status.path("divergedAt").asLong() > 0) {

@@ -87,6 +87,7 @@ public final class ReplicaCommand implements Callable<Integer> {
       out.flush();
       return 0;
     }
+    SystemdReadiness.watch(new LocalReplica(opened), this::report);
     Optional<NodeProcesses> nodes = Applications.nodes(directory, opened.cluster());
     if (nodes.isPresent()) {
       ServiceOptions.refuseAll(spec);

@@ -7,25 +7,28 @@ import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.LocalReplicas;
-import dev.lockstep.cli.Text;
 import dev.lockstep.cli.options.BuildVersion;
-import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.Contact;
+import dev.lockstep.config.Hosts;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ServiceRecord;
-import dev.lockstep.config.Units;
+import dev.lockstep.config.StopCheck;
 import dev.lockstep.launch.AdminClient;
+import dev.lockstep.launch.GroupSurvey;
 import dev.lockstep.launch.LocalProcesses;
 import dev.lockstep.launch.ProcessSpec;
-import dev.lockstep.launch.Progress;
-import dev.lockstep.launch.ProgressWatch;
 import dev.lockstep.launch.Quorum;
 import dev.lockstep.launch.ReplicaProcesses;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.RunningCommand;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,19 +36,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The {@code lockstep roll} command. */
 @Command(
     name = "roll",
     description = {
-      "Restart this folder's replicas one at a time, with this version of Lockstep.",
+      "Restart replicas one at a time: those that 'up' started, or any through --restart.",
       "Clients keep working: each replica is ready again before the next one"
           + " stops, and the leader hands over first. A replica is stopped only while"
           + " the others, on all machines, form a quorum without it. Stops at the"
@@ -57,12 +62,40 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     versionProvider = BuildVersion.class)
 public final class RollCommand implements Callable<Integer> {
-  private static final int POLL_MILLIS = 100;
-  private static final int QUIET_POLLS = 20;
-  private static final int SETTLE_SECONDS = 15;
+  static final int SETTLE_SECONDS = 15;
+  static final String REFUSAL = "is not restarted";
+
   private static final Duration KILL_STUCK_AFTER = Duration.ofSeconds(10);
 
-  @Mixin private ClusterArgument folder;
+  @Parameters(
+      index = "0",
+      paramLabel = "DIR",
+      description =
+          "The folder of the cluster. With --restart, a folder without replicas, or a client's, stands for the whole group.")
+  private Path path;
+
+  @Option(
+      names = "--restart",
+      paramLabel = "COMMAND",
+      description =
+          "A shell command that has the supervisor restart one replica, such as 'systemctl restart lockstep@$REPLICA'. It runs on this machine, with the replica's id in $REPLICA and its host in $HOST.")
+  private String restart;
+
+  @Option(
+      names = "--backup",
+      paramLabel = "OUT",
+      description =
+          "For replicas on other machines: the backup on which their new service code is tried.")
+  private Path backup;
+
+  @Option(
+      names = "--pause",
+      paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
+      defaultValue = "0",
+      description =
+          "How long to wait after each replica, such as for a name server's cache (default: ${DEFAULT-VALUE}).")
+  private int pause;
 
   @Mixin private ServiceOptions service;
 
@@ -86,34 +119,131 @@ public final class RollCommand implements Callable<Integer> {
   private final Map<Integer, ChosenService> chosen = new HashMap<>();
 
   private Optional<NodeProcesses> nodes = Optional.empty();
+  private RestartWaits waits;
 
   /** Made by picocli. */
   RollCommand() {}
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    ClusterDirectory directory = folder.open();
+    GroupFolder folder = new GroupFolder(path);
+    ClusterDirectory directory = folder.directory();
+    boolean isRemote = folder.replicas().isEmpty();
+    checkOptions(isRemote);
     Applications.checkUse(Application.CoreCommand.ROLL, directory.path());
     AdminClient.refuseCopy(directory);
     nodes = Applications.extensionOf(directory).nodes();
     if (nodes.isPresent()) {
       ServiceOptions.refuseAll(spec);
-      nodes.get().toStart(directory.path()); // checks their configuration
+      if (!isRemote) {
+        nodes.get().toStart(directory.path()); // checks their configuration
+      }
       timeout =
           spec.commandLine()
               .getParseResult()
               .matchedOptionValue("--timeout", nodes.get().startSeconds());
     }
-    LocalProcesses processes = BackgroundProcesses.printingTo(spec.commandLine().getOut());
+    if (isRemote) {
+      rollGroup(folder);
+      return 0;
+    }
     List<LocalReplica> replicas = running(directory);
+    waits =
+        new RestartWaits(
+            new AdminEndpoints(directory, folder.replicas()), spec.commandLine().getOut());
+    if (restart != null) {
+      rollSupervised(
+          directory,
+          directory.view(),
+          replicas.stream().map(LocalReplica::id).toList(),
+          new RecordedDeployment(replicas, chosen));
+      return 0;
+    }
+    LocalProcesses processes = BackgroundProcesses.printingTo(spec.commandLine().getOut());
     replicas.removeAll(restartStuck(replicas, directory, processes));
     if (!replicas.isEmpty()) {
-      restartInTurn(replicas, directory, processes);
+      restartInTurn(replicas, processes);
     }
     if (nodes.isPresent()) {
       restartCompanions(nodes.get().companions(directory.path()), processes);
     }
     return 0;
+  }
+
+  private void checkOptions(boolean isRemote) throws IOException {
+    if (pause < 0) {
+      throw new ParameterException(spec.commandLine(), "--pause must not be negative");
+    } else if (restart != null && restart.isBlank()) {
+      throw new ParameterException(spec.commandLine(), "--restart is empty");
+    } else if (isRemote && restart == null) {
+      throw new IOException(
+          path
+              + " holds no replica folder (replica-0, replica-1, ...); run this on a replica's machine, or give --restart");
+    } else if (!isRemote && backup != null) {
+      throw new ParameterException(
+          spec.commandLine(), "The replicas of this folder have the history; leave --backup out");
+    } else if (isRemote && backup == null && service.isGiven()) {
+      throw new ParameterException(
+          spec.commandLine(), "No replica is here, so new code needs a --backup to be tried on");
+    }
+  }
+
+  private void rollGroup(GroupFolder folder) throws IOException, InterruptedException {
+    PrintWriter out = spec.commandLine().getOut();
+    SupervisedRoll.Deployment deployment =
+        backup == null
+            ? new ForeignDeployment(Optional.empty(), trial.skips())
+            : ForeignDeployment.tryOn(backup, folder.directory().cluster(), service, trial, out);
+    try (RemoteReplicas group = folder.connect()) {
+      GroupSurvey survey = group.survey();
+      if (survey.statuses().isEmpty()) {
+        throw new CommandFailure(
+            "no replica of release 0.5 or later answers on its client port. See 'lockstep status'");
+      }
+      survey.everybody().stream()
+          .filter(id -> !survey.statuses().containsKey(id))
+          .forEach(id -> say("replica %d: does not answer and is skipped", id));
+      waits = new RestartWaits(group, out);
+      rollSupervised(
+          folder.directory(), survey.view(), List.copyOf(survey.statuses().keySet()), deployment);
+    }
+  }
+
+  private void rollSupervised(
+      ClusterDirectory directory,
+      View view,
+      List<Integer> ids,
+      SupervisedRoll.Deployment deployment)
+      throws IOException, InterruptedException {
+    Map<Integer, String> hosts = new TreeMap<>();
+    for (int id : ids) {
+      View.Member member = view.anyOrNull(id);
+      try {
+        // The command must not take a host for an option.
+        hosts.put(
+            id,
+            Hosts.parse(
+                (member == null
+                        ? directory.cluster().member(id)
+                        : Contact.of(member, directory.cluster()))
+                    .host()));
+      } catch (IllegalArgumentException e) {
+        throw new IOException("replica " + id + ": " + e.getMessage(), e);
+      }
+    }
+    Map<Integer, ProcessSpec> known = new HashMap<>();
+    for (LocalReplica replica : LocalReplicas.ifAny(directory)) {
+      nodes.ifPresent(own -> known.put(replica.id(), own.of(replica.directory())));
+    }
+    new SupervisedRoll(restart, hosts, waits, deployment, timeout)
+        .run(
+            (id, stoppedAt) -> {
+              if (known.containsKey(id)) {
+                awaitClients(known.get(id), stoppedAt);
+              } else {
+                awaitClients("replica " + id, Duration.ZERO);
+              }
+            });
   }
 
   private void restartCompanions(List<ProcessSpec> all, LocalProcesses processes)
@@ -133,10 +263,15 @@ public final class RollCommand implements Callable<Integer> {
   /** Also after the last process: the roll of another machine may follow at once. */
   private void awaitClients(ProcessSpec process, long stoppedAt) throws InterruptedException {
     Duration away = Duration.ofNanos(System.nanoTime() - stoppedAt);
-    Duration pause = nodes.map(each -> each.pauseAfter(process, away)).orElse(Duration.ZERO);
-    if (!pause.isZero()) {
-      say("%s: waits %d s for its clients to connect again", process.name(), pause.toSeconds());
-      Thread.sleep(pause.toMillis());
+    awaitClients(
+        process.name(), nodes.map(each -> each.pauseAfter(process, away)).orElse(Duration.ZERO));
+  }
+
+  private void awaitClients(String name, Duration ofApplication) throws InterruptedException {
+    Duration longer = Collections.max(List.of(ofApplication, Duration.ofSeconds(pause)));
+    if (!longer.isZero()) {
+      say("%s: waits %d s for its clients to connect again", name, longer.toSeconds());
+      Thread.sleep(longer.toMillis());
     }
   }
 
@@ -156,7 +291,7 @@ public final class RollCommand implements Callable<Integer> {
     for (LocalReplica replica : LocalReplicas.of(directory)) {
       if (replica.isRetired()) {
         say("replica %d: has left the group", replica.id());
-      } else if (replica.process().isPresent()) {
+      } else if (replica.process().isPresent() || (restart != null && replica.isInUse())) {
         ReplicaDirectory.open(replica.folder()); // checks its keys
         if (nodes.isEmpty()) {
           chosen.put(replica.id(), service.choose(replica));
@@ -170,13 +305,17 @@ public final class RollCommand implements Callable<Integer> {
         throw new CommandFailure(
             "replica "
                 + replica.id()
-                + " was not started by 'lockstep up': restart it where it was started");
+                + " was not started by 'lockstep up': give --restart with the command that has its supervisor restart it");
       } else {
-        say("replica %d: does not run and is skipped; 'lockstep up' starts it", replica.id());
+        say(
+            "replica %d: does not run and is skipped%s",
+            replica.id(), restart == null ? "; 'lockstep up' starts it" : "");
       }
     }
     if (replicas.isEmpty()) {
-      throw new CommandFailure("no replica is running here; use 'lockstep up'");
+      throw new CommandFailure(
+          "no replica is running here; use "
+              + (restart == null ? "'lockstep up'" : "its supervisor"));
     }
     if (nodes.isEmpty()) {
       trial.require(replicas, replica -> chosen.get(replica.id()), spec.commandLine().getOut());
@@ -184,12 +323,11 @@ public final class RollCommand implements Callable<Integer> {
     return replicas;
   }
 
-  private void restartInTurn(
-      List<LocalReplica> replicas, ClusterDirectory directory, LocalProcesses processes)
+  private void restartInTurn(List<LocalReplica> replicas, LocalProcesses processes)
       throws IOException, InterruptedException {
     for (LocalReplica replica : replicas) {
       // Nothing is half done yet, so a refusal can come early.
-      awaitRedundancy(replica, directory, Math.min(timeout, SETTLE_SECONDS));
+      waits.awaitMayStop(replica.id(), Math.min(timeout, SETTLE_SECONDS), REFUSAL);
     }
     // Who leads goes last: the next one then leads for good.
     JsonNode status = replicas.get(0).ask().statusOrNull();
@@ -197,7 +335,7 @@ public final class RollCommand implements Callable<Integer> {
     replicas.sort(Comparator.comparing(replica -> replica.id() == leader));
 
     for (LocalReplica replica : replicas) {
-      Redundancy before = awaitRedundancy(replica, directory, timeout);
+      StopCheck before = waits.awaitMayStop(replica.id(), timeout, REFUSAL);
       if (before.isEssential()) {
         say("replica %d: every quorum needs it, so clients wait while it restarts", replica.id());
       }
@@ -223,13 +361,13 @@ public final class RollCommand implements Callable<Integer> {
                 + "; the others were left alone");
       }
       awaitClients(process, stoppedAt);
-      if (!hasCaughtUp(replica, before)) {
+      if (!waits.hasCaughtUp(before, timeout)) {
         throw new CommandFailure(
             ("replica %d restarted, but after %d s without progress it still lags or is not connected to all of"
                     + " replicas %s; see its replica.log. The others were left alone")
                 .formatted(replica.id(), timeout, before.available()));
       }
-      outwaitLease(replica);
+      waits.outwaitLease(replica.id());
       if (!before.available().isEmpty() && !fingerprint(replica).equals(code)) {
         Thread.sleep(RepairCommand.COMPARISON.toMillis());
       }
@@ -298,83 +436,8 @@ public final class RollCommand implements Callable<Integer> {
     return stuck;
   }
 
-  /** For so long after its restart a replica cannot help to replace the leader (RULES 47). */
-  private void outwaitLease(LocalReplica replica) throws IOException, InterruptedException {
-    JsonNode status = replica.ask().statusOrNull();
-    long micros = status == null ? 0 : status.path("leaseMicros").asLong();
-    if (micros > 0) {
-      say(
-          "replica %d: waits %s for leases from before its restart to end",
-          replica.id(), Units.DURATION.format(micros));
-      TimeUnit.MICROSECONDS.sleep(micros);
-    }
-  }
-
-  /** Waits until the replica may be stopped: others may be just coming back. */
-  private Redundancy awaitRedundancy(LocalReplica replica, ClusterDirectory directory, int seconds)
-      throws IOException, InterruptedException {
-    ProgressWatch watch = new ProgressWatch(Duration.ofSeconds(seconds));
-    List<LocalReplica> here = LocalReplicas.of(directory);
-    for (int polls = 0; ; polls++) {
-      AdminClient.Answer answer = replica.ask();
-      Redundancy now = answer.takesPart() ? Redundancy.of(answer.statusOrNull(), directory) : null;
-      if (now != null && now.mayStop()) {
-        return now;
-      }
-      for (LocalReplica each : here) {
-        look(watch, each, each.id() == replica.id() ? answer : each.ask());
-      }
-      if (watch.hasStalled()) {
-        if (answer.statusOrNull() != null) {
-          HealthLines.sentences(answer.statusOrNull())
-              .forEach(each -> say("replica %d: %s", replica.id(), Text.printable(each)));
-        }
-        throw new CommandFailure(
-            now == null
-                ? "replica " + replica.id() + " is running but not ready. See 'lockstep status'"
-                : ("replica %d is not restarted: replicas %s are down or behind or have diverged or cannot vote, and the rest"
-                        + " would not form a quorum. See 'lockstep status'")
-                    .formatted(replica.id(), now.unavailable()));
-      }
-      if (polls == QUIET_POLLS) {
-        say(
-            "replica %d: waits up to %d s until it is ready and can be spared",
-            replica.id(), seconds);
-      }
-      Thread.sleep(POLL_MILLIS);
-    }
-  }
-
-  private void look(ProgressWatch watch, LocalReplica replica, AdminClient.Answer answer)
-      throws IOException {
-    watch
-        .look(replica.log(), Progress.inStatus(answer.statusOrNull()))
-        .ifPresent(news -> say("replica %d: %s", replica.id(), news));
-  }
-
   private void say(String format, Object... values) {
     spec.commandLine().getOut().println(String.format(format, values));
     spec.commandLine().getOut().flush();
-  }
-
-  /**
-   * Whether it is soon so close to the others that it can vote with them, and reaches as many as
-   * before: when the next one is ended, the group may need each that is left.
-   */
-  private boolean hasCaughtUp(LocalReplica replica, Redundancy before)
-      throws IOException, InterruptedException {
-    List<Integer> members = before.available().stream().filter(before.view()::contains).toList();
-    ProgressWatch watch = new ProgressWatch(Duration.ofSeconds(timeout));
-    while (!watch.hasStalled()) {
-      AdminClient.Answer answer = replica.ask();
-      look(watch, replica, answer);
-      if (answer.takesPart()
-          && Redundancy.ids(answer.statusOrNull().path("connected")).containsAll(members)
-          && answer.statusOrNull().path("lag").asLong() == 0) {
-        return true;
-      }
-      Thread.sleep(POLL_MILLIS);
-    }
-    return false;
   }
 }

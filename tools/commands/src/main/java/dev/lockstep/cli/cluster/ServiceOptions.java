@@ -95,6 +95,16 @@ public final class ServiceOptions {
     return chosen(FOR_NEW_GROUPS, "");
   }
 
+  /** The service for a backup with this record. */
+  ChosenService chooseFor(ServiceRecord recorded) throws IOException {
+    return choose(List.of(recorded), "the backup belongs to");
+  }
+
+  /** Whether the options name code. */
+  boolean isGiven() {
+    return service != null || classpath != null;
+  }
+
   /** Warns if a new replica gets the default service, which other machines may not run. */
   void warnOfDefault(LocalReplica replica, PrintWriter out) throws IOException {
     if (service == null

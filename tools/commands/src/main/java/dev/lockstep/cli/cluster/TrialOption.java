@@ -8,6 +8,7 @@ import dev.lockstep.storage.DivergedData;
 import dev.lockstep.storage.StateCopy;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,14 +45,20 @@ public final class TrialOption {
       if (replica.data().filter(data -> !DivergedData.isMarked(data)).isPresent()) {
         if (changes(replica, choice.apply(replica), out)) {
           tried.add(replica);
-        } else if (choice.apply(replica).isOwn() && replica.process().isPresent()) {
+        } else if (choice.apply(replica).isOwn()
+            && (replica.process().isPresent() || replica.isInUse())) {
           unchanged.add(replica);
         }
       }
     }
     for (LocalReplica replica : CodeTrial.representatives(tried.isEmpty() ? unchanged : tried)) {
       // A migration that is deployed already is a matter for its switch.
-      run(replica, choice.apply(replica), tried.isEmpty() ? 1 : Integer.MAX_VALUE, out);
+      run(
+          replica.folder(),
+          replica.folder(),
+          choice.apply(replica),
+          tried.isEmpty() ? 1 : Integer.MAX_VALUE,
+          out);
     }
   }
 
@@ -75,20 +82,31 @@ public final class TrialOption {
             .map(named -> new ChosenService(named, false, true))
             .filter(ChosenService::isOwn);
     if (running.isPresent()) {
-      run(newest, running.get(), version, out);
+      run(newest.folder(), newest.folder(), running.get(), version, out);
       out.println("The migration to version " + version + " succeeds on that state.");
       out.flush();
     }
   }
 
-  private static void run(LocalReplica replica, ChosenService chosen, int version, PrintWriter out)
+  boolean skips() {
+    return skips;
+  }
+
+  /** The same for replicas on other machines, of which one has made this backup. */
+  void requireOnBackup(Path backup, ChosenService chosen, PrintWriter out)
       throws IOException, InterruptedException {
-    HistoryReplay history = HistoryReplay.of(replica.folder()).migratingUpTo(version);
+    if (!skips) {
+      run(backup, Path.of(System.getProperty("java.io.tmpdir")), chosen, Integer.MAX_VALUE, out);
+    }
+  }
+
+  private static void run(
+      Path source, Path work, ChosenService chosen, int version, PrintWriter out)
+      throws IOException, InterruptedException {
+    HistoryReplay history = HistoryReplay.of(source).migratingUpTo(version);
     HistoryReplay.Result result;
     try {
-      result =
-          CodeTrial.run(
-              history, chosen, CodeTrial.recorded(history, chosen), replica.folder(), out);
+      result = CodeTrial.run(history, chosen, CodeTrial.recorded(history, chosen), work, out);
     } catch (IOException e) {
       throw new CommandFailure(
           "nothing was changed, because the new code cannot be tried (--no-replay skips that): "

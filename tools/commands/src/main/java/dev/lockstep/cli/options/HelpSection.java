@@ -14,7 +14,9 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 @NullMarked
 public enum HelpSection {
   RUN("Create and run a group", "demo new init up status down replica completion"),
-  MAINTAIN("Change and repair a group", "view leader roll replay repair log backup restore"),
+  MAINTAIN(
+      "Change and repair a group",
+      "view leader may-stop roll upgrade replay repair log backup restore"),
   KEYS(
       "Keys and certificates",
       "client-cert client-revoke client-authority replica-keygen replica-tls-key manager-keygen passphrase trust"),

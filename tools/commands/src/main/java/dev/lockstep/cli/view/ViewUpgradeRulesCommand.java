@@ -55,8 +55,9 @@ public final class ViewUpgradeRulesCommand implements Callable<Integer> {
   public static String describe(int version) {
     return "rules version "
         + version
-        + (version < RulesVersion.SECOND
-            ? "; once all replicas are upgraded, 'lockstep view upgrade-rules DIR' switches to version 2"
+        + (version < RulesVersion.NEWEST
+            ? "; once all replicas are upgraded, 'lockstep upgrade DIR' switches to version "
+                + RulesVersion.NEWEST
             : "");
   }
 }

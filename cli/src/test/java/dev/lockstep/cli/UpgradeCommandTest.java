@@ -1,0 +1,69 @@
+package dev.lockstep.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.lockstep.cli.fixtures.Commands;
+import dev.lockstep.cli.fixtures.GroupTest;
+import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.testsupport.Await;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("integration")
+class UpgradeCommandTest extends GroupTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"etcd init @g --rules 1", "contract init @g --rules 3"})
+  void itSwitchesTheRulesAndTheApplicationOnceItIsConfirmed(String init) throws Exception {
+    group.ok(init + " --replicas 1 --base-port " + group.basePort());
+    group.ok("up @g");
+    Commands.Output plan = group.run("upgrade @g --dry-run");
+    assertThat(plan.code()).isOne();
+    assertThat(plan.out())
+        .contains(
+            "switch the group's rules to version " + RulesVersion.NEWEST, "switch the service");
+    assertThat(group.refused("upgrade @g")).contains("cannot be undone", "--yes");
+    assertThat(group.json("status @g").path("rules").asInt()).isLessThan(RulesVersion.NEWEST);
+
+    assertThat(group.ok("upgrade @g --yes")).contains("complete");
+    JsonNode status = group.json("status @g").at("/replicas/0");
+    assertThat(status.path("rules").asInt()).isEqualTo(RulesVersion.NEWEST);
+    assertThat(status.at("/code/versionInForce")).isEqualTo(status.at("/code/version"));
+    assertThat(group.ok("upgrade @g")).contains("complete").doesNotContain("remains");
+  }
+
+  @Test
+  void severalManagersApproveOneProposal() throws Exception {
+    String files =
+        IntStream.range(0, 4).mapToObj(id -> keygen("o" + id, id)).collect(Collectors.joining(","));
+    group.ok("contract init @g --rules 3 --managers members --join " + files);
+    for (int id = 0; id < 4; id++) {
+      group.copy("g/cluster.yaml", "o" + id + "/cluster.yaml");
+      group.ok("up @o" + id);
+    }
+    Await.until("all are healthy", () -> group.run("status @g").code() == 0);
+    assertThat(group.refused("upgrade @g --yes")).contains("--propose");
+    group.ok("upgrade @g --propose @p");
+    for (int id = 0; id < 3; id++) {
+      group.approve("@o" + id, "@p");
+    }
+    group.ok("view @g submit @p");
+    Await.until("it is complete", () -> group.run("upgrade @g").code() == 0);
+    assertThat(group.ok("upgrade @g"))
+        .contains("rules version " + RulesVersion.NEWEST)
+        .doesNotContain("remains");
+  }
+
+  @Test
+  void theVersionOfYourOwnServiceIsLeftAlone() throws Exception {
+    group.init("--replicas 1 --rules 3 --parameter lockstep.service-version=1");
+    Shop.build(group, "v2", Shop.ANY_STEP, 1, 2, "");
+    group.ok("up @g --service shop.Shop --classpath @v2");
+    assertThat(group.ok("upgrade @g --yes")).contains("view upgrade-service", "complete");
+    assertThat(group.json("status @g").at("/replicas/0/serviceVersion").asInt()).isOne();
+  }
+}

@@ -1,0 +1,97 @@
+package dev.lockstep.cli.cluster;
+
+import dev.lockstep.cli.LocalReplica;
+import dev.lockstep.cli.options.BuildVersion;
+import dev.lockstep.cli.options.Quantities;
+import dev.lockstep.config.StopCheck;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code lockstep may-stop} command. */
+@Command(
+    name = "may-stop",
+    description = {
+      "Check that the group keeps its quorum if a replica stops now.",
+      "The exit code is 0 if the other members that count are a quorum, and 1 if not. A replica that every quorum needs may stop while enough others count. The answer reserves nothing, so stop one replica at a time."
+    },
+    sortOptions = false,
+    mixinStandardHelpOptions = true,
+    versionProvider = BuildVersion.class)
+@NullMarked
+public final class MayStopCommand implements Callable<Integer> {
+  @Parameters(index = "0", paramLabel = "DIR", description = GroupFolder.HELP)
+  private Path path;
+
+  @Option(
+      names = "--replica",
+      paramLabel = "ID",
+      description =
+          "The replica (default: the only one in DIR). One on another machine is checked through the client ports.")
+  private @Nullable Integer replica;
+
+  @Option(
+      names = "--wait",
+      paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
+      defaultValue = "0",
+      description =
+          "Wait until it may stop, and give up after this time without progress (default: ${DEFAULT-VALUE}).")
+  private int seconds;
+
+  @Spec private CommandSpec spec;
+
+  /** Made by picocli. */
+  MayStopCommand() {}
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    GroupFolder folder = new GroupFolder(path);
+    List<LocalReplica> here = folder.replicas();
+    if (seconds < 0) {
+      throw new ParameterException(spec.commandLine(), "--wait must not be negative");
+    } else if (replica == null && here.size() != 1) {
+      throw new ParameterException(
+          spec.commandLine(),
+          path + " holds " + here.size() + " replicas, so name one with --replica");
+    }
+    int id = replica == null ? here.get(0).id() : replica;
+    Optional<LocalReplica> local = here.stream().filter(each -> each.id() == id).findAny();
+    if (local.isEmpty()) {
+      try (RemoteReplicas group = folder.connect()) {
+        List<Integer> all = group.survey().everybody();
+        if (!all.contains(id)) {
+          throw new IOException("there is no replica " + id + "; the group has " + all);
+        }
+        check(id, group);
+      }
+    } else if (local.get().isInUse() || local.get().ask().statusOrNull() != null) {
+      check(id, new AdminEndpoints(folder.directory(), here));
+    } else {
+      spec.commandLine().getOut().printf("Replica %d does not run.%n", id).flush();
+    }
+    return 0;
+  }
+
+  private void check(int id, ReplicaSource source) throws IOException, InterruptedException {
+    PrintWriter out = spec.commandLine().getOut();
+    StopCheck check = new RestartWaits(source, out).awaitMayStop(id, seconds, "must not stop");
+    out.printf(
+            check.isEssential()
+                ? "Replica %d may stop, but every quorum needs it, so clients wait until it is back.%n"
+                : "Replica %d may stop: the others are a quorum.%n",
+            id)
+        .flush();
+  }
+}

@@ -1,0 +1,111 @@
+package dev.lockstep.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.cli.Text;
+import dev.lockstep.config.StopCheck;
+import dev.lockstep.config.Units;
+import dev.lockstep.launch.AdminClient;
+import dev.lockstep.launch.ProgressWatch;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/** The waits before and after the restart of one replica. */
+@NullMarked
+record RestartWaits(ReplicaSource source, PrintWriter out) {
+  private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /**
+   * Waits until the replica may be stopped: others may be just coming back.
+   *
+   * @param seconds the longest time without progress
+   * @param refusal follows the replica's name in the message of the failure
+   */
+  StopCheck awaitMayStop(int id, int seconds, String refusal)
+      throws IOException, InterruptedException {
+    ProgressWatch watch = new ProgressWatch(Duration.ofSeconds(seconds));
+    long began = System.nanoTime();
+    boolean isAnnounced = false;
+    while (true) {
+      ReplicaSource.Sighting now = look(watch);
+      Optional<StopCheck> check = now.stopCheck(id);
+      if (check.isPresent() && check.get().mayStop()) {
+        return check.get();
+      } else if (watch.hasStalled()) {
+        Optional.ofNullable(now.answer(id).statusOrNull())
+            .ifPresent(
+                status ->
+                    HealthLines.sentences(status).forEach(each -> say(id, Text.printable(each))));
+        throw new CommandFailure(
+            check.isEmpty()
+                ? "replica " + id + " is running but not ready. See 'lockstep status'"
+                : "replica %d %s: replicas %s are down or behind or have diverged or cannot vote, and the rest would not form a quorum. See 'lockstep status'"
+                    .formatted(id, refusal, check.get().unavailable()));
+      } else if (!isAnnounced && System.nanoTime() - began > QUIET_NANOS) {
+        isAnnounced = true;
+        say(id, "waits up to " + seconds + " s until it is ready and can be spared");
+      }
+      pause();
+    }
+  }
+
+  /**
+   * Whether it is soon so close to the others that it can vote with them, and reaches as many as
+   * before: when the next one is ended, the group may need each that is left.
+   */
+  boolean hasCaughtUp(StopCheck before, int seconds) throws IOException, InterruptedException {
+    List<Integer> members = before.available().stream().filter(before.view()::contains).toList();
+    ProgressWatch watch = new ProgressWatch(Duration.ofSeconds(seconds));
+    while (!watch.hasStalled()) {
+      AdminClient.Answer answer = look(watch).answer(before.replica());
+      JsonNode status = answer.statusOrNull();
+      if (status != null
+          && answer.takesPart()
+          && Redundancy.ids(status.path("connected")).containsAll(members)
+          && status.path("lag").asLong() == 0) {
+        return true;
+      }
+      pause();
+    }
+    return false;
+  }
+
+  /** For so long after its restart a replica cannot help to replace the leader (RULES 47). */
+  void outwaitLease(int id) throws IOException, InterruptedException {
+    long micros = status(id).path("leaseMicros").asLong();
+    if (micros > 0) {
+      say(
+          id,
+          "waits " + Units.DURATION.format(micros) + " for leases from before its restart to end");
+      TimeUnit.MICROSECONDS.sleep(micros);
+    }
+  }
+
+  /** A missing node if it does not answer. */
+  JsonNode status(int id) throws IOException {
+    return Objects.requireNonNullElse(
+        source.look().answer(id).statusOrNull(), MissingNode.getInstance());
+  }
+
+  ReplicaSource.Sighting look(ProgressWatch watch) throws IOException {
+    ReplicaSource.Sighting now = source.look();
+    now.report(watch, this::say);
+    return now;
+  }
+
+  void pause() throws InterruptedException {
+    Thread.sleep(source.pause().toMillis());
+  }
+
+  void say(int id, String text) {
+    out.println("replica " + id + ": " + text);
+    out.flush();
+  }
+}
