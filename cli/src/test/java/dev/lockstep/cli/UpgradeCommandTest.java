@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.GroupTest;
+import dev.lockstep.fabric.sample.SampleNetwork;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.testsupport.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +38,36 @@ class UpgradeCommandTest extends GroupTest {
     assertThat(status.path("rules").asInt()).isEqualTo(RulesVersion.NEWEST);
     assertThat(status.at("/code/versionInForce")).isEqualTo(status.at("/code/version"));
     assertThat(group.ok("upgrade @g")).contains("complete").doesNotContain("remains");
+  }
+
+  @Test
+  void aDatabaseKeepsItsRulesUntilThatIsConfirmed() {
+    group.ok("sql init @g --replicas 1 --base-port " + group.basePort());
+    group.ok("up @g");
+    for (int i = 0; i < 2; i++) {
+      Commands.Output unconfirmed = group.run("upgrade @g");
+      assertThat(unconfirmed.out()).contains("newest SQL rules");
+      assertThat(unconfirmed.code()).isOne();
+    }
+    assertThat(group.ok("upgrade @g --yes")).contains("of the SQL rules", "complete");
+    assertThat(group.ok("upgrade @g")).doesNotContain("remains");
+  }
+
+  @Test
+  void anOrderingServiceIsToldWhatToSet() throws Exception {
+    SampleNetwork network = SampleNetwork.write(group.path("network"), 4, List.of(1));
+    group.ok(
+        "fabric init @g --msp-id OrdererMSP --genesis %s --orderer %s --base-port %d"
+            .formatted(
+                network.genesis().get(0),
+                network.orderers().stream().map(Path::toString).collect(Collectors.joining(",")),
+                group.basePort()));
+    String newest = Files.readString(group.path("g/fabric.yaml"));
+    group.edit("g/fabric.yaml", text -> text.replaceFirst("(?m)^rules: .*", "rules: 2"));
+    group.ok("up @g");
+    assertThat(group.refused("upgrade @g --yes")).contains("in every fabric.yaml");
+    group.edit("g/fabric.yaml", text -> newest);
+    assertThat(group.ok("upgrade @g")).contains("complete");
   }
 
   @Test

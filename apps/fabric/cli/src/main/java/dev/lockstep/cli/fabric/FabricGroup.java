@@ -1,8 +1,11 @@
 package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.GroupExtension;
+import dev.lockstep.cli.cluster.ApplicationUpgrade;
 import dev.lockstep.cli.cluster.NodeProcesses;
+import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.OrdererEnvironment;
 import dev.lockstep.fabric.node.OrderingService;
@@ -48,6 +51,24 @@ final class FabricGroup implements GroupExtension, NodeProcesses {
   public Optional<String> dangerUnderFirstRules() {
     return Optional.of(
         "the nodes would give the numbers of later blocks to new ones, which forks the chains");
+  }
+
+  @Override
+  public boolean isManagedByNodes() {
+    return true;
+  }
+
+  /** Each organisation keeps its own {@code fabric.yaml}, so no command can switch them all. */
+  @Override
+  public List<ApplicationUpgrade> upgrades(ClusterDirectory directory) throws IOException {
+    int newest = RulesVersion.CURRENT.number();
+    return FabricFolder.open(directory.path()).file().rules() >= newest
+        ? List.of()
+        : List.of(
+            new ApplicationUpgrade(
+                "set 'rules: %d' in every fabric.yaml once all frontends run this release, and roll again"
+                    .formatted(newest),
+                Optional.empty()));
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.lockstep.cli.sql;
 import dev.lockstep.cli.Application;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.GroupExtension;
+import dev.lockstep.cli.cluster.ApplicationUpgrade;
 import dev.lockstep.cli.cluster.NodeProcesses;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
@@ -34,6 +35,11 @@ final class SqlGroup implements GroupExtension, NodeProcesses {
       throw new CommandFailure(
           folder + " belongs to a cluster of SQL databases; use 'lockstep sql shell DIR'");
     }
+  }
+
+  @Override
+  public List<ApplicationUpgrade> upgrades(ClusterDirectory directory) throws IOException {
+    return new SqlUpgrade(directory).remaining();
   }
 
   @Override
