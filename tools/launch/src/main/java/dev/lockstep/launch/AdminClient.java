@@ -135,12 +135,15 @@ public final class AdminClient {
             .formatted(replica.settings().id(), replica.path()));
   }
 
-  private static boolean isOfAnotherCopy(Answer answer, ReplicaDirectory replica) {
+  /** In another container the id names some other process, so a folder in use is never a copy. */
+  private static boolean isOfAnotherCopy(Answer answer, ReplicaDirectory replica)
+      throws IOException {
     JsonNode status = answer.statusOrNull();
     Optional<Path> data = replica.settings().data();
     return status != null
         && data.isPresent()
-        && ProcessTable.holdsAnother(status.path("process").asLong(-1), data.get().resolve(LOCK));
+        && ProcessTable.holdsAnother(status.path("process").asLong(-1), data.get().resolve(LOCK))
+        && !ReplicaProcesses.isInUse(replica);
   }
 
   /** As {@link #status}, but the replica may run from another copy of its folder. */
@@ -149,7 +152,14 @@ public final class AdminClient {
     HttpURLConnection connection;
     try {
       URI uri =
-          new URI("http", null, settings.adminHost(), settings.adminPort(), "/status", null, null);
+          new URI(
+              "http",
+              null,
+              dialed(settings.adminHost()),
+              settings.adminPort(),
+              "/status",
+              null,
+              null);
       connection = (HttpURLConnection) uri.toURL().openConnection();
     } catch (URISyntaxException e) {
       throw new IOException(
@@ -174,6 +184,11 @@ public final class AdminClient {
     } finally {
       connection.disconnect();
     }
+  }
+
+  /** Java dials a wildcard address by the machine's own name, which need not resolve. */
+  private static String dialed(String host) {
+    return host.equals("0.0.0.0") || host.equals("::") ? "127.0.0.1" : host;
   }
 
   private static Answer stranger(ReplicaSettings settings, JsonNode status) {
