@@ -1,6 +1,7 @@
 package dev.lockstep.cli.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.cli.fixtures.OutsideProgram;
 import dev.lockstep.launch.JavaCommand;
@@ -11,8 +12,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Runs {@link HostTrials} in new namespaces. They have no way out, and the kernel removes them with
- * all their processes.
+ * Runs trials, such as {@link HostTrials}, in new namespaces. They have no way out, and the kernel
+ * removes them with all their processes.
  */
 final class Namespaces {
   private static final long SEED = Long.getLong("hosts.seed", System.nanoTime());
@@ -37,6 +38,36 @@ final class Namespaces {
       OutsideProgram.find("etcd");
     }
     Path folder = Files.createDirectory(parent.resolve(system + "-" + plan));
+    List<String> arguments = new ArrayList<>(List.of(system, plan, Long.toString(SEED)));
+    arguments.addAll(List.of(releasedJar));
+    start(
+        folder,
+        List.of("--map-root-user"),
+        "-Dhosts.unjudged=" + !isJudged,
+        HostTrials.class,
+        arguments);
+  }
+
+  /**
+   * Fails if the class's main method does, whose first argument is the folder.
+   *
+   * @param needsRoot whether its processes change their user
+   */
+  static void run(Path folder, Class<?> main, boolean needsRoot, String... arguments)
+      throws Exception {
+    Stream.of("unshare", "ip").forEach(OutsideProgram::find);
+    assumeTrue(!needsRoot || System.getProperty("user.name").equals("root"), "it needs root");
+    start(
+        folder,
+        needsRoot ? List.of() : List.of("--map-root-user"),
+        "-ea",
+        main,
+        List.of(arguments));
+  }
+
+  private static void start(
+      Path folder, List<String> user, String option, Class<?> main, List<String> arguments)
+      throws Exception {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -44,25 +75,25 @@ final class Namespaces {
                 "-sKILL",
                 "15m",
                 "unshare",
-                "--map-root-user",
                 "--net",
                 "--pid",
                 "--mount-proc",
                 "--kill-child"));
+    command.addAll(user);
     command.addAll(
         JavaCommand.of(
-            List.of("-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Dhosts.unjudged=" + !isJudged),
+            List.of("-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", option),
             System.getProperty("java.class.path"),
-            HostTrials.class));
-    command.addAll(List.of(folder.toString(), system, plan, Long.toString(SEED)));
-    command.addAll(List.of(releasedJar));
+            main));
+    command.add(folder.toString());
+    command.addAll(arguments);
     Process trials =
         new ProcessBuilder(command).redirectError(folder.resolve("errors").toFile()).start();
     try {
       trials
           .inputReader()
           .lines()
-          .forEach(line -> System.out.println("[measured] " + system + ": " + line));
+          .forEach(line -> System.out.println("[measured] " + arguments.get(0) + ": " + line));
       int code = trials.waitFor();
       String errors = Files.readString(folder.resolve("errors"));
       assertThat(code)
