@@ -52,7 +52,7 @@ services:
   replica-3:
     <<: *replica
     command: [replica, cluster/replica-3, --service, kv]
-  # docker compose run --rm client kv cluster put greeting hello
+  # docker compose run --rm client kv put cluster greeting hello
   client:
     <<: *lockstep
     profiles: [client]

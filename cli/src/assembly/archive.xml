@@ -24,11 +24,6 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
-      <source>${project.basedir}/../deploy/container/prepare-replica</source>
-      <outputDirectory>deploy/container</outputDirectory>
-      <fileMode>0755</fileMode>
-    </file>
-    <file>
       <source>${project.build.directory}/lockstep.cdx.json</source>
       <outputDirectory/>
       <fileMode>0644</fileMode>
@@ -46,9 +41,22 @@
         <include>deploy/**</include>
       </includes>
       <excludes>
-        <exclude>deploy/container/prepare-replica</exclude>
+        <exclude>deploy/container/*-replica</exclude>
+        <exclude>deploy/container/evict-pod</exclude>
+        <exclude>deploy/container/schedule-backups</exclude>
       </excludes>
       <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../deploy/container</directory>
+      <outputDirectory>deploy/container</outputDirectory>
+      <includes>
+        <include>*-replica</include>
+        <include>evict-pod</include>
+        <include>schedule-backups</include>
+      </includes>
+      <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>

@@ -45,10 +45,16 @@ class DeployScriptsTest extends GroupTest {
   }
 
   @Test
-  void everyScriptHasATestHere() throws IOException {
+  void everyScriptHasATest() throws IOException {
     try (Stream<Path> files = Files.walk(DEPLOY)) {
       assertThat(files.filter(Files::isRegularFile).filter(Files::isExecutable))
-          .containsExactly(DEPLOY.resolve("container/prepare-replica"));
+          .as("HelmChartTest runs the last three")
+          .map(file -> DEPLOY.relativize(file).toString())
+          .containsExactlyInAnyOrder(
+              "container/prepare-replica",
+              "container/evict-pod",
+              "container/restore-replica",
+              "container/schedule-backups");
     }
   }
 
