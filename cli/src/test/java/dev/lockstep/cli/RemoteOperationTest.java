@@ -1,11 +1,14 @@
 package dev.lockstep.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.GroupTest;
+import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.network.wire.StatusQuery;
 import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -29,6 +32,9 @@ class RemoteOperationTest extends GroupTest {
     group.init("");
     for (int id = 0; id < 4; id++) {
       group.moveToMachine(id, "m" + id);
+      group.edit(
+          "m" + id + "/replica-" + id + "/replica.yaml",
+          text -> text + "service:\n  stuck-after: 3s\n");
       group.ok("up @m" + id + " " + options);
     }
     Await.until("all are healthy", () -> group.run("status @g").code() == 0);
@@ -63,6 +69,7 @@ class RemoteOperationTest extends GroupTest {
       for (int id = 0; id < 4; id++) {
         if (Files.deleteIfExists(group.path("restart-" + id))) {
           restarted.add(id);
+          Files.deleteIfExists(group.path("elsewhere-" + id));
           group.ok("down @m" + id);
           group.run("up @m" + id + " --no-replay " + upOptions);
         }
@@ -137,6 +144,42 @@ class RemoteOperationTest extends GroupTest {
     assertThat(roll("@g --backup @b --classpath @v2", "--classpath @v2").err()).isEmpty();
     assertThat(group.ok("status @g"))
         .containsPattern("Service code .* runs on replicas \\[0, 1, 2, 3]");
+  }
+
+  @Test
+  void stuckReplicasAreRestartedWithoutAQuorum() throws Exception {
+    Shop.build(
+        group,
+        "v1",
+        "while ("
+            + Shop.isElsewhere(group)
+            + ") { java.util.concurrent.locks.LockSupport.parkNanos(20_000_000); }");
+    start("--service shop.Shop --classpath @v1");
+    for (int id = 0; id < 4; id++) {
+      Files.createFile(group.path("elsewhere-" + id));
+    }
+    try (ServiceProxy client = Shop.connect(group)) {
+      client.invokeOrderedAsync(new byte[] {'7'});
+      Await.until(
+          "all are stuck",
+          () ->
+              group.json("status @g").findValuesAsText("code").stream()
+                      .filter("service_stuck"::equals)
+                      .count()
+                  == 4);
+      String told = new String(client.askOne(0, StatusQuery.QUESTION.array()).get(), UTF_8);
+      assertThat(group.run("status @m0").out()).contains("shop.Shop.execute");
+      assertThat(told)
+          .as("what any client may know")
+          .contains("on its machine has the details")
+          .doesNotContain("instance", "process");
+      assertThat(roll("@g", "").err()).isEmpty();
+    } finally {
+      for (int id = 0; id < 4; id++) {
+        Files.deleteIfExists(group.path("elsewhere-" + id));
+      }
+    }
+    assertThat(restarted).containsExactly(0, 1, 2, 3);
   }
 
   @Test

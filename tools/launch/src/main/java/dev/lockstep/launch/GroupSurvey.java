@@ -28,7 +28,7 @@ public record GroupSurvey(View view, SortedMap<Integer, ObjectNode> statuses) {
   }
 
   /** How many other members must agree, so that a correct one is among them. */
-  public int witnessesNeeded() {
+  private int witnessesNeeded() {
     return Math.min(view.byzantine() ? view.faults() + 1 : 1, view.size() - 1);
   }
 

@@ -63,9 +63,8 @@ public record GroupLines(GroupSurvey survey) {
       }
     }
     lines.add(
-        "In the whole group, %d of %d replicas are healthy. A member's word counts if %d of the others confirm it."
-            .formatted(
-                survey.healthy().size(), survey.everybody().size(), survey.witnessesNeeded()));
+        "In the whole group, %d of %d replicas are healthy, counting only members that the others confirm."
+            .formatted(survey.healthy().size(), survey.everybody().size()));
     lines.add(HealthLines.describeSpare(survey.spare()));
     return lines;
   }

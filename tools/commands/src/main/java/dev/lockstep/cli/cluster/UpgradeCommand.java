@@ -9,6 +9,7 @@ import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.cli.options.ExitCodes;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.crypto.Terminals;
 import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.launch.SwitchOutcome;
@@ -123,7 +124,7 @@ public final class UpgradeCommand implements Callable<Integer> {
   }
 
   private void confirm() {
-    Console terminal = System.console();
+    Console terminal = Terminals.console();
     if (!isConfirmed && terminal != null) {
       String answer =
           terminal.readLine(
