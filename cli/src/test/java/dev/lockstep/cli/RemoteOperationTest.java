@@ -99,6 +99,7 @@ class RemoteOperationTest extends GroupTest {
     assertThat(group.refused("may-stop @m0")).contains("[2]");
     assertThat(group.refused("may-stop @g --replica 0")).contains("[2]");
     group.ok("may-stop @g --replica 2");
+    assertThat(group.json("may-stop @m1").required("mayStop").asBoolean()).isFalse();
     assertThat(group.refused("upgrade @g --yes")).contains("[2] do not answer");
     for (String folder : List.of("@g", "@m0")) {
       assertThat(roll(folder + " --timeout 1", "").err()).contains("is not restarted", "[2]");

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.fabric.sample.SampleNetwork;
+import dev.lockstep.launch.JvmLauncher;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.testsupport.Await;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,9 +42,16 @@ class UpgradeCommandTest extends GroupTest {
     assertThat(group.ok("upgrade @g")).contains("complete").doesNotContain("remains");
   }
 
+  @AfterEach
+  void stopProcesses() {
+    group.run("down @g");
+  }
+
   @Test
+  @Tag("slow")
   void aDatabaseKeepsItsRulesUntilThatIsConfirmed() {
-    group.ok("sql init @g --replicas 1 --base-port " + group.basePort());
+    BackgroundProcesses.launcher = new JvmLauncher(Main.class);
+    group.ok("sql init @g --base-port " + group.basePort());
     group.ok("up @g");
     for (int i = 0; i < 2; i++) {
       Commands.Output unconfirmed = group.run("upgrade @g");
@@ -54,7 +63,9 @@ class UpgradeCommandTest extends GroupTest {
   }
 
   @Test
+  @Tag("slow")
   void anOrderingServiceIsToldWhatToSet() throws Exception {
+    BackgroundProcesses.launcher = new JvmLauncher(Main.class);
     SampleNetwork network = SampleNetwork.write(group.path("network"), 4, List.of(1));
     group.ok(
         "fabric init @g --msp-id OrdererMSP --genesis %s --orderer %s --base-port %d"

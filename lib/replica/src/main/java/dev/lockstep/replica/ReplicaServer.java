@@ -13,7 +13,6 @@ import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -106,7 +105,7 @@ final class ReplicaServer {
     ProtocolLoop protocol = parts.protocol();
     StatusPage page =
         new StatusPage(
-            Instant.now(),
+            given.clock.instant(),
             parts.serviceWatch()::addTo,
             given.innermost() instanceof StateSize size ? size : null);
     DirectQueryServer direct =

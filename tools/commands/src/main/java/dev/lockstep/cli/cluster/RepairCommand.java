@@ -6,6 +6,7 @@ import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.LocalReplicas;
+import dev.lockstep.cli.health.Redundancy;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.cli.options.Quantities;

@@ -6,6 +6,7 @@ import dev.lockstep.cli.Application;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.Shutdown;
+import dev.lockstep.cli.health.SystemdReadiness;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ServiceRecord;

@@ -2,6 +2,8 @@ package dev.lockstep.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.cli.health.ReplicaSource;
+import dev.lockstep.cli.health.RestartWaits;
 import dev.lockstep.config.StopCheck;
 import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.ProgressWatch;

@@ -1,8 +1,8 @@
 package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.GroupExtension;
-import dev.lockstep.cli.cluster.ApplicationUpgrade;
 import dev.lockstep.cli.cluster.NodeProcesses;
+import dev.lockstep.cli.upgrade.ApplicationUpgrade;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.fabric.RulesVersion;

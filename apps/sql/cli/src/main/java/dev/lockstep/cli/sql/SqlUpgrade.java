@@ -1,7 +1,7 @@
 package dev.lockstep.cli.sql;
 
 import dev.lockstep.cli.CommandFailure;
-import dev.lockstep.cli.cluster.ApplicationUpgrade;
+import dev.lockstep.cli.upgrade.ApplicationUpgrade;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.Clients;
 import dev.lockstep.config.ClusterDirectory;

@@ -1,4 +1,4 @@
-package dev.lockstep.cli.cluster;
+package dev.lockstep.cli.health;
 
 import dev.lockstep.config.StopCheck;
 import dev.lockstep.launch.AdminClient;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Where a command learns how replicas are: from their admin endpoints, or as a client. */
 @NullMarked
-interface ReplicaSource {
+public interface ReplicaSource {
   /** What the replicas have said at one moment. */
   interface Sighting {
     AdminClient.Answer answer(int replica);

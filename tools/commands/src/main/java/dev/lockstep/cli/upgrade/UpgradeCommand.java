@@ -1,9 +1,11 @@
-package dev.lockstep.cli.cluster;
+package dev.lockstep.cli.upgrade;
 
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.GroupSessions;
+import dev.lockstep.cli.health.GroupFolder;
+import dev.lockstep.cli.health.RemoteReplicas;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.cli.options.ExitCodes;

@@ -1,4 +1,4 @@
-package dev.lockstep.cli.cluster;
+package dev.lockstep.cli.upgrade;
 
 import java.io.IOException;
 import java.util.Optional;

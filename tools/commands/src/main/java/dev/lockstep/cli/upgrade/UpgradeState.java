@@ -1,6 +1,7 @@
-package dev.lockstep.cli.cluster;
+package dev.lockstep.cli.upgrade;
 
 import dev.lockstep.cli.GroupExtension;
+import dev.lockstep.cli.health.ReplicaVersions;
 import dev.lockstep.launch.GroupSurvey;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;

@@ -1,4 +1,4 @@
-package dev.lockstep.cli.cluster;
+package dev.lockstep.cli.health;
 
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.LocalReplicas;

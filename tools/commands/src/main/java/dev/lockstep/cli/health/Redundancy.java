@@ -1,4 +1,4 @@
-package dev.lockstep.cli.cluster;
+package dev.lockstep.cli.health;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.CommandFailure;
@@ -14,11 +14,11 @@ import org.jspecify.annotations.NullMarked;
 
 /** Reads from a replica's status whether the group can go on without it. */
 @NullMarked
-final class Redundancy {
+public final class Redundancy {
   private Redundancy() {}
 
   /** Reads the answer of a replica to {@code /status}. */
-  static StopCheck of(JsonNode status, ClusterDirectory directory) {
+  public static StopCheck of(JsonNode status, ClusterDirectory directory) {
     int replica = status.path("replica").asInt();
     if (!status.has("available")) {
       // An older release reports only its connections and the number of its view.
@@ -58,7 +58,7 @@ final class Redundancy {
                         .formatted(id, directory.path())));
   }
 
-  static List<Integer> ids(JsonNode array) {
+  public static List<Integer> ids(JsonNode array) {
     List<Integer> ids = new ArrayList<>();
     array.forEach(id -> ids.add(id.asInt()));
     return ids;

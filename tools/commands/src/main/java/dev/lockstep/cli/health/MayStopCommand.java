@@ -1,11 +1,11 @@
-package dev.lockstep.cli.cluster;
+package dev.lockstep.cli.health;
 
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.Quantities;
+import dev.lockstep.cli.options.ReportOption;
 import dev.lockstep.config.StopCheck;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -50,6 +51,7 @@ public final class MayStopCommand implements Callable<Integer> {
           "Wait until it may stop, and give up after this time without progress (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
+  @Mixin private ReportOption report;
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -74,24 +76,23 @@ public final class MayStopCommand implements Callable<Integer> {
         if (!all.contains(id)) {
           throw new IOException("there is no replica " + id + "; the group has " + all);
         }
-        check(id, group);
+        return check(id, group);
       }
     } else if (local.get().isInUse() || local.get().ask().statusOrNull() != null) {
-      check(id, new AdminEndpoints(folder.directory(), here));
-    } else {
-      spec.commandLine().getOut().printf("Replica %d does not run.%n", id).flush();
+      return check(id, new AdminEndpoints(folder.directory(), here));
     }
-    return 0;
+    report.say("Replica %d does not run.", id);
+    return report.result("replica", id, "mayStop", true);
   }
 
-  private void check(int id, ReplicaSource source) throws IOException, InterruptedException {
-    PrintWriter out = spec.commandLine().getOut();
-    StopCheck check = new RestartWaits(source, out).awaitMayStop(id, seconds, "must not stop");
-    out.printf(
-            check.isEssential()
-                ? "Replica %d may stop, but every quorum needs it, so clients wait until it is back.%n"
-                : "Replica %d may stop: the others are a quorum.%n",
-            id)
-        .flush();
+  private int check(int id, ReplicaSource source) throws IOException, InterruptedException {
+    Optional<StopCheck> last = new RestartWaits(source, report.text()).lastCheck(id, seconds);
+    report.result("replica", id, "mayStop", last.filter(StopCheck::mayStop).isPresent());
+    report.say(
+        RestartWaits.require(id, last, "must not stop").isEssential()
+            ? "Replica %d may stop, but every quorum needs it, so clients wait until it is back."
+            : "Replica %d may stop: the others are a quorum.",
+        id);
+    return 0;
   }
 }

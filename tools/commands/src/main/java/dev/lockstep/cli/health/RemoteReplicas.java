@@ -1,5 +1,6 @@
-package dev.lockstep.cli.cluster;
+package dev.lockstep.cli.health;
 
+import dev.lockstep.cli.cluster.DialWarnings;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.StopCheck;
 import dev.lockstep.launch.AdminClient;

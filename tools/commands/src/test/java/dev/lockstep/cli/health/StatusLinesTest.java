@@ -1,4 +1,4 @@
-package dev.lockstep.cli.cluster;
+package dev.lockstep.cli.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

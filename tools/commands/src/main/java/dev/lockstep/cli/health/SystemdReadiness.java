@@ -1,4 +1,4 @@
-package dev.lockstep.cli.cluster;
+package dev.lockstep.cli.health;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.LocalReplica;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * sockets of the Unix domain, so {@code systemd-notify} sends the message.
  */
 @NullMarked
-final class SystemdReadiness {
+public final class SystemdReadiness {
   /**
    * The launcher renames {@code NOTIFY_SOCKET} to this. Otherwise a database that the replica
    * starts would report for the unit.
@@ -29,7 +29,7 @@ final class SystemdReadiness {
   private SystemdReadiness() {}
 
   /** Does nothing unless systemd has asked for it. */
-  static void watch(LocalReplica replica, Consumer<String> warnings) {
+  public static void watch(LocalReplica replica, Consumer<String> warnings) {
     String socket = System.getenv(SOCKET);
     if (socket == null) {
       return;

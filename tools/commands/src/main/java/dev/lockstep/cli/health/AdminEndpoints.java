@@ -1,4 +1,4 @@
-package dev.lockstep.cli.cluster;
+package dev.lockstep.cli.health;
 
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.config.ClusterDirectory;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The replicas of a folder. Each is connected to all others, and receives their heartbeats. */
 @NullMarked
-record AdminEndpoints(ClusterDirectory directory, List<LocalReplica> replicas)
+public record AdminEndpoints(ClusterDirectory directory, List<LocalReplica> replicas)
     implements ReplicaSource {
   @Override
   public Duration pause() {

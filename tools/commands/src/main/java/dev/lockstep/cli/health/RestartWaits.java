@@ -1,4 +1,4 @@
-package dev.lockstep.cli.cluster;
+package dev.lockstep.cli.health;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The waits before and after the restart of one replica. */
 @NullMarked
-record RestartWaits(ReplicaSource source, PrintWriter out) {
+public record RestartWaits(ReplicaSource source, PrintWriter out) {
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /**
@@ -28,8 +28,26 @@ record RestartWaits(ReplicaSource source, PrintWriter out) {
    * @param seconds the longest time without progress
    * @param refusal follows the replica's name in the message of the failure
    */
-  StopCheck awaitMayStop(int id, int seconds, String refusal)
+  public StopCheck awaitMayStop(int id, int seconds, String refusal)
       throws IOException, InterruptedException {
+    return require(id, lastCheck(id, seconds), refusal);
+  }
+
+  /** Throws {@link CommandFailure} unless the replica may stop. */
+  static StopCheck require(int id, Optional<StopCheck> check, String refusal) {
+    if (check.isEmpty()) {
+      throw new CommandFailure(
+          "replica " + id + " is running but not ready. See 'lockstep status'");
+    } else if (!check.get().mayStop()) {
+      throw new CommandFailure(
+          "replica %d %s: replicas %s are down or behind or have diverged or cannot vote, and the rest would not form a quorum. See 'lockstep status'"
+              .formatted(id, refusal, check.get().unavailable()));
+    }
+    return check.get();
+  }
+
+  /** The first check that lets it stop, or else the last one. */
+  Optional<StopCheck> lastCheck(int id, int seconds) throws IOException, InterruptedException {
     ProgressWatch watch = new ProgressWatch(Duration.ofSeconds(seconds));
     long began = System.nanoTime();
     boolean isAnnounced = false;
@@ -37,17 +55,13 @@ record RestartWaits(ReplicaSource source, PrintWriter out) {
       ReplicaSource.Sighting now = look(watch);
       Optional<StopCheck> check = now.stopCheck(id);
       if (check.isPresent() && check.get().mayStop()) {
-        return check.get();
+        return check;
       } else if (watch.hasStalled()) {
         Optional.ofNullable(now.answer(id).statusOrNull())
             .ifPresent(
                 status ->
                     HealthLines.sentences(status).forEach(each -> say(id, Text.printable(each))));
-        throw new CommandFailure(
-            check.isEmpty()
-                ? "replica " + id + " is running but not ready. See 'lockstep status'"
-                : "replica %d %s: replicas %s are down or behind or have diverged or cannot vote, and the rest would not form a quorum. See 'lockstep status'"
-                    .formatted(id, refusal, check.get().unavailable()));
+        return check;
       } else if (!isAnnounced && System.nanoTime() - began > QUIET_NANOS) {
         isAnnounced = true;
         say(id, "waits up to " + seconds + " s until it is ready and can be spared");
@@ -60,7 +74,8 @@ record RestartWaits(ReplicaSource source, PrintWriter out) {
    * Whether it is soon so close to the others that it can vote with them, and reaches as many as
    * before: when the next one is ended, the group may need each that is left.
    */
-  boolean hasCaughtUp(StopCheck before, int seconds) throws IOException, InterruptedException {
+  public boolean hasCaughtUp(StopCheck before, int seconds)
+      throws IOException, InterruptedException {
     List<Integer> members = before.available().stream().filter(before.view()::contains).toList();
     ProgressWatch watch = new ProgressWatch(Duration.ofSeconds(seconds));
     while (!watch.hasStalled()) {
@@ -78,7 +93,7 @@ record RestartWaits(ReplicaSource source, PrintWriter out) {
   }
 
   /** For so long after its restart a replica cannot help to replace the leader (RULES 47). */
-  void outwaitLease(int id) throws IOException, InterruptedException {
+  public void outwaitLease(int id) throws IOException, InterruptedException {
     long micros = status(id).path("leaseMicros").asLong();
     if (micros > 0) {
       say(
@@ -89,22 +104,22 @@ record RestartWaits(ReplicaSource source, PrintWriter out) {
   }
 
   /** A missing node if it does not answer. */
-  JsonNode status(int id) throws IOException {
+  public JsonNode status(int id) throws IOException {
     return Objects.requireNonNullElse(
         source.look().answer(id).statusOrNull(), MissingNode.getInstance());
   }
 
-  ReplicaSource.Sighting look(ProgressWatch watch) throws IOException {
+  public ReplicaSource.Sighting look(ProgressWatch watch) throws IOException {
     ReplicaSource.Sighting now = source.look();
     now.report(watch, this::say);
     return now;
   }
 
-  void pause() throws InterruptedException {
+  public void pause() throws InterruptedException {
     Thread.sleep(source.pause().toMillis());
   }
 
-  void say(int id, String text) {
+  public void say(int id, String text) {
     out.println("replica " + id + ": " + text);
     out.flush();
   }

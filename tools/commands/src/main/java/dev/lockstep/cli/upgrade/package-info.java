@@ -1,0 +1,2 @@
+/** The command that finishes an upgrade of Lockstep. */
+package dev.lockstep.cli.upgrade;
