@@ -49,7 +49,7 @@ class SeparateMachinesAdviceTest extends GroupTest {
     group.init("--replicas 1");
     group.moveToMachine(0, "m");
 
-    assertThat(group.refused("status @g")).contains("view show");
+    assertThat(group.refused("roll @g")).contains("--restart");
     assertThat(group.refused("log list @m")).contains("m/replica-N").doesNotContain("init");
     assertThat(group.refused("repair @m/replica-0"))
         .contains("a replica's folder")

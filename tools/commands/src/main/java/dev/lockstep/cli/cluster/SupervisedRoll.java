@@ -6,6 +6,7 @@ import dev.lockstep.cli.health.ReplicaSource;
 import dev.lockstep.cli.health.RestartWaits;
 import dev.lockstep.config.StopCheck;
 import dev.lockstep.launch.AdminClient;
+import dev.lockstep.launch.OtherProgram;
 import dev.lockstep.launch.ProgressWatch;
 import dev.lockstep.storage.RunningCommand;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -153,10 +155,10 @@ final class SupervisedRoll {
    */
   private Optional<String> execute(int id, String earlierRun)
       throws IOException, InterruptedException {
-    ProcessBuilder builder = new ProcessBuilder("sh", "-c", command).inheritIO();
-    builder.environment().put("REPLICA", Integer.toString(id));
-    builder.environment().put("HOST", hosts.get(id));
-    Process process = builder.start();
+    Process process =
+        OtherProgram.start(
+            List.of("sh", "-c", command),
+            Map.of("REPLICA", Integer.toString(id), "HOST", Objects.requireNonNull(hosts.get(id))));
     try {
       ProgressWatch watch = new ProgressWatch(Duration.ofSeconds(timeout));
       while (true) {

@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.launch.AdminClient;
+import dev.lockstep.launch.OtherProgram;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -78,11 +81,8 @@ public final class SystemdReadiness {
 
   private static void send(String socket, String... options)
       throws IOException, InterruptedException {
-    ProcessBuilder builder =
-        new ProcessBuilder(Stream.concat(Stream.of("systemd-notify"), Stream.of(options)).toList())
-            .inheritIO();
-    builder.environment().put("NOTIFY_SOCKET", socket);
-    if (builder.start().waitFor() != 0) {
+    List<String> command = Stream.concat(Stream.of("systemd-notify"), Stream.of(options)).toList();
+    if (OtherProgram.start(command, Map.of("NOTIFY_SOCKET", socket)).waitFor() != 0) {
       throw new IOException("systemd-notify has failed");
     }
   }
