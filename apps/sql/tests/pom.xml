@@ -26,6 +26,9 @@
     <jooq.version>3.19.15</jooq.version>
     <liquibase.version>4.31.0</liquibase.version>
     <mybatis.version>3.5.19</mybatis.version>
+    <jobrunr.version>8.7.0</jobrunr.version>
+    <quartz.version>2.5.2</quartz.version>
+    <spring-batch.version>5.2.6</spring-batch.version>
     <spring.version>6.2.2</spring.version>
     <sqlline.version>1.12.0</sqlline.version>
   </properties>
@@ -124,6 +127,24 @@
       <groupId>org.springframework</groupId>
       <artifactId>spring-jdbc</artifactId>
       <version>${spring.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.batch</groupId>
+      <artifactId>spring-batch-core</artifactId>
+      <version>${spring-batch.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jobrunr</groupId>
+      <artifactId>jobrunr</artifactId>
+      <version>${jobrunr.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.quartz-scheduler</groupId>
+      <artifactId>quartz</artifactId>
+      <version>${quartz.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

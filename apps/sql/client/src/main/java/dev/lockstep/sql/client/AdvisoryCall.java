@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A statement that is nothing but a call of one of PostgreSQL's functions for exclusive advisory
- * locks. Elsewhere in a statement the replicas refuse them.
+ * A call of one of PostgreSQL's functions for advisory locks. A session recognizes a statement that
+ * is nothing but a call with one integer. Only a committee runs other uses of them.
  *
  * @param function its name, in lower case
  */
@@ -18,6 +18,8 @@ record AdvisoryCall(String function, long key) {
               + "\\s*\\(\\s*(-?\\d{1,19}|\\?)\\s*\\)\\s*;?\\s*",
           Pattern.CASE_INSENSITIVE);
 
+  private static final Pattern QUESTION =
+      Pattern.compile("(pg_(?:try_)?advisory_\\w+) (-?\\d+) \\d+");
   private static final Pattern UNLOCK_ALL =
       Pattern.compile("(?i)\\s*SELECT\\s+pg_advisory_unlock_all\\s*\\(\\s*\\)\\s*;?\\s*");
 
@@ -43,8 +45,28 @@ record AdvisoryCall(String function, long key) {
     }
   }
 
+  /** Reads an element of {@link Notes#lockCalls}; null if it is none. */
+  static AdvisoryCall ofQuestionOrNull(String question) {
+    Matcher parts = QUESTION.matcher(question);
+    try {
+      return parts.matches()
+          ? new AdvisoryCall(parts.group(1), Long.parseLong(parts.group(2)))
+          : null;
+    } catch (NumberFormatException e) {
+      return null;
+    }
+  }
+
   boolean unlocks() {
-    return function.endsWith("unlock");
+    return function.contains("unlock");
+  }
+
+  boolean unlocksAll() {
+    return function.endsWith("_all");
+  }
+
+  boolean isShared() {
+    return function.endsWith("_shared");
   }
 
   /** Whether it answers false at once where the others wait. */

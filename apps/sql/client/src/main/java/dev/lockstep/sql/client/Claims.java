@@ -10,17 +10,13 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /** The steps of a transaction with what they came to, as its commit will claim them. */
 @NullMarked
 final class Claims {
-
-  private static final Pattern MAY_LOCK = Pattern.compile("(?i)\\bfor\\b");
 
   private final List<SqlCommand.Claim> claims = new ArrayList<>();
 
@@ -31,12 +27,6 @@ final class Claims {
 
   /** Steps whose rows the commit may leave out. */
   private final Set<Integer> optional = new HashSet<>();
-
-  /** Queries that have locked nothing. */
-  private final Set<Integer> plainReads = new HashSet<>();
-
-  /** The claims of those that a {@link Renewal} has left out. */
-  private final NavigableMap<Integer, SqlCommand.Claim> leftOut = new TreeMap<>();
 
   private boolean wrote;
 
@@ -74,11 +64,7 @@ final class Claims {
         result instanceof StepResult.Wrote
             ? ResultHash.of(result.visible())
             : claims.get(size() - 1).hash());
-    if (result instanceof StepResult.Done done
-        && done.result().isQuery()
-        && step.statements().stream().noneMatch(each -> MAY_LOCK.matcher(each.sql()).find())) {
-      plainReads.add(size() - 1);
-    }
+
     wrote |= result instanceof StepResult.Wrote;
     noteRows(size() - 1, result);
   }
@@ -92,47 +78,9 @@ final class Claims {
     if (!Arrays.equals(ResultHash.of(result.visible()), shown.get(index))) {
       return false;
     }
-    byte[] hash = ResultHash.of(result);
-    // A later query may have shown the rows that this step wrote, and it is not repeated.
-    if (leftOut.higherKey(index) != null && !Arrays.equals(hash, claims.get(index).hash())) {
-      return false;
-    }
-    claims.set(index, new SqlCommand.Claim(step(index), hash));
+    claims.set(index, new SqlCommand.Claim(step(index), ResultHash.of(result)));
     noteRows(index, result);
     return true;
-  }
-
-  boolean haveSavepoints() {
-    return claims.stream().anyMatch(each -> each.step() instanceof SqlStep.Savepoint);
-  }
-
-  boolean havePlainReads() {
-    return !plainReads.isEmpty();
-  }
-
-  /** Puts steps that do nothing in their places, because a step's index seeds its random values. */
-  void leaveOutPlainReads(String firstSchema) {
-    String schema = firstSchema;
-    byte[] nothing = ResultHash.of(LeasedTransaction.DONE);
-    for (int i = 0; i < size(); i++) {
-      if (step(i) instanceof SqlStep.UseSchema next && Arrays.equals(shown.get(i), nothing)) {
-        schema = next.schema();
-      } else if (plainReads.contains(i)) {
-        leftOut.putIfAbsent(i, claims.get(i));
-        claims.set(i, new SqlCommand.Claim(new SqlStep.UseSchema(schema), nothing));
-        shown.set(i, nothing);
-      }
-    }
-  }
-
-  /** The locks that may have guarded them are lost, so they have to give the same results again. */
-  void restorePlainReads() {
-    leftOut.forEach(
-        (index, claim) -> {
-          claims.set(index, claim);
-          shown.set(index, claim.hash());
-        });
-    leftOut.clear();
   }
 
   private void noteRows(int index, StepResult result) {

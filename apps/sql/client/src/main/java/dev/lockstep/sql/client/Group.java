@@ -237,7 +237,7 @@ final class Group {
   }
 
   /** See {@link AdvisoryLocks.Lender}. */
-  void lock(SqlCommand.Lock lock, long deadline) throws SQLException {
+  void lock(SqlCommand lock, long deadline) throws SQLException {
     SqlReply reply = await(order(lock), deadline);
     if (!(reply instanceof SqlReply.Done)) {
       throw unexpected(reply);

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.client;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
@@ -23,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out which version of the SQL rules the group follows, and switches it to version 4 once all
- * replicas can. Safe for any number of threads.
+ * Finds out which version of the SQL rules the group follows, and switches it to the latest once
+ * all replicas can. Safe for any number of threads.
  */
 @NullMarked
 final class GroupRules {
@@ -34,7 +35,7 @@ final class GroupRules {
   private static final long STRAGGLERS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long ASK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
-  private static final int LATEST = 4;
+  private static final int LATEST = Ability.LATEST_VERSION;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private final ReplicatedSqlClient client;
@@ -51,10 +52,10 @@ final class GroupRules {
   }
 
   /**
-   * Whether it follows version 2 or a later one. Asks the group the first time; before version 4
-   * asks again now and then, without waiting.
+   * Whether it has {@link Ability#RECORDED_ROWS}. Asks the group the first time; before the latest
+   * version asks again now and then, without waiting.
    */
-  boolean isVersion2(long deadline) throws SQLException {
+  boolean recordsRows(long deadline) throws SQLException {
     long asked = askedNanos.get();
     if (version == 0) {
       askFirst(deadline);
@@ -63,7 +64,7 @@ final class GroupRules {
         && askedNanos.compareAndSet(asked, System.nanoTime())) {
       background.execute(this::askAgain);
     }
-    return version >= 2;
+    return Ability.RECORDED_ROWS.isIn(version, false);
   }
 
   /** As far as the group has said. */
@@ -92,6 +93,17 @@ final class GroupRules {
   }
 
   private int ask(long deadline) throws SQLException {
+    if (isDone(client.group().ask(new SqlCommand.UpgradeTo5(Map.of())), deadline)) {
+      return 5;
+    }
+    int earlier = askUpTo4(deadline);
+    return earlier == 4
+            && upgrades(SqlVoucher.UPGRADE_TO_5_ATTEMPT, SqlCommand.UpgradeTo5::new, deadline)
+        ? 5
+        : earlier;
+  }
+
+  private int askUpTo4(long deadline) throws SQLException {
     if (isDone(
         client.group().ask(new SqlCommand.UpgradeTo4(SqlVoucher.abstention(), Map.of())),
         deadline)) {

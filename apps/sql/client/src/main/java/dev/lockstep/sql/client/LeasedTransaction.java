@@ -11,6 +11,7 @@ import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
+import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,9 +45,14 @@ final class LeasedTransaction {
   private static final int LOSSES_MAX = 2;
   static final StepResult DONE = new StepResult.Done(SqlResult.ofCount(0), Ordering.NONE);
 
-  /** A step with its schema, encoded to save memory, and the hash of what the application saw. */
+  /** A step, which can be done again. */
+  interface Step {
+    StepResult run(Route leased, long deadline) throws SQLException;
+  }
+
+  /** A step, and the hash of what the application saw. */
   @SuppressWarnings("ArrayRecordComponent")
-  private record Done(byte[] command, byte[] shown) {}
+  private record Done(Step step, byte[] shown) {}
 
   private interface Work {
     StepResult run(long deadline) throws SQLException;
@@ -55,6 +61,8 @@ final class LeasedTransaction {
   private final Route route;
   private final SingleSteps steps;
   private final long id;
+  private final long timeMicros;
+  private final long seed;
   private final List<Done> history = new ArrayList<>();
   private final List<String> savepoints = new ArrayList<>();
   private final ReentrantLock inUse = new ReentrantLock();
@@ -74,8 +82,12 @@ final class LeasedTransaction {
   /**
    * Takes the lease with its first step. With the number of an open transaction, it has that one's
    * time and seed.
+   *
+   * @param timeMicros the time that it has otherwise; 0 for the group's
    */
-  LeasedTransaction(Route route, SingleSteps steps, long id) {
+  LeasedTransaction(Route route, SingleSteps steps, long id, long timeMicros) {
+    this.timeMicros = timeMicros;
+    seed = route.client().newTransactionId();
     this.route = route;
     this.steps = steps;
     this.id = id;
@@ -88,7 +100,24 @@ final class LeasedTransaction {
 
   /** Adds a step that the application has seen already. */
   void remember(String schema, SqlStep step, byte[] shown) {
-    history.add(new Done(new SqlCommand.ExecuteNow(schema, step).encode(), shown));
+    remember(step(schema, step), shown);
+  }
+
+  void remember(Step step, byte[] shown) {
+    history.add(new Done(step, shown));
+  }
+
+  /** It is kept encoded, to save memory. */
+  private Step step(String schema, SqlStep step) {
+    byte[] encoded = new SqlCommand.ExecuteNow(schema, step).encode();
+    return (leased, deadline) -> {
+      SqlCommand.ExecuteNow kept = decode(encoded);
+      return run(leased, kept.schema(), kept.step(), deadline);
+    };
+  }
+
+  long timeMicros() {
+    return timeMicros;
   }
 
   StepResult perform(String schema, SqlStep step, long deadline) throws SQLException {
@@ -97,8 +126,23 @@ final class LeasedTransaction {
         && back.action() == SqlStep.Savepoint.Action.ROLL_BACK_TO)) {
       requireNoFailure();
     }
-    StepResult result = holding(until -> run(schema, step, history.size(), until), deadline);
-    remember(schema, step, ResultHash.of(result));
+    StepResult result =
+        holding(until -> run(route.leased(id, history.size()), schema, step, until), deadline);
+    // One that needs the committee has done nothing, and is sent there next.
+    return result.failureOrNull() != null
+            && result.failureOrNull().sqlState().equals(SqlFailure.NEEDS_COMMITTEE)
+        ? result
+        : done(step(schema, step), result);
+  }
+
+  StepResult perform(Step step, long deadline) throws SQLException {
+    requireNoFailure();
+    return done(
+        step, holding(until -> step.run(route.leased(id, history.size()), until), deadline));
+  }
+
+  private StepResult done(Step step, StepResult result) {
+    remember(step, ResultHash.of(result));
     failure = result.failureOrNull();
     isMendable = true;
     return result;
@@ -149,15 +193,23 @@ final class LeasedTransaction {
   }
 
   private void take(long nanos) throws SQLException {
-    call(Lease.Action.TAKE, 0, System.nanoTime() + nanos);
+    call(
+        new Lease(
+            Lease.Action.TAKE,
+            id,
+            0,
+            timeMicros == 0
+                ? new byte[0]
+                : ByteBuffer.allocate(2 * Long.BYTES).putLong(timeMicros).putLong(seed).array()),
+        System.nanoTime() + nanos);
     isWanted = false;
     isHeld = true;
     savepoints.clear();
     for (int i = 0; i < history.size(); i++) {
-      SqlCommand.ExecuteNow earlier = decode(history.get(i).command);
+
       if (!Arrays.equals(
           history.get(i).shown,
-          ResultHash.of(run(earlier.schema(), earlier.step(), i, System.nanoTime() + nanos)))) {
+          ResultHash.of(history.get(i).step.run(route.leased(id, i), System.nanoTime() + nanos)))) {
         throw SqlErrors.exception(
             "40001",
             "the transaction had to be repeated with the database to itself, and a statement gave another result; run it again");
@@ -174,7 +226,11 @@ final class LeasedTransaction {
   }
 
   private StepResult call(Lease.Action action, int index, long deadline) throws SQLException {
-    SqlReply reply = route.group().call(new Lease(action, id, index), deadline);
+    return call(new Lease(action, id, index), deadline);
+  }
+
+  private StepResult call(Lease command, long deadline) throws SQLException {
+    SqlReply reply = route.group().call(command, deadline);
     if (!(reply instanceof SqlReply.Done)) {
       throw Group.unexpected(reply);
     }
@@ -182,9 +238,8 @@ final class LeasedTransaction {
   }
 
   /** Throws only what no savepoint can mend. */
-  private StepResult run(String schema, SqlStep step, int index, long deadline)
+  private StepResult run(Route leased, String schema, SqlStep step, long deadline)
       throws SQLException {
-    Route leased = route.leased(id, index);
     try {
       if (step instanceof SqlStep.Savepoint savepoint) {
         return savepoint(savepoint, deadline);

@@ -68,7 +68,7 @@ final class ReadTransaction implements SessionLinks.Listener {
    * @throws SQLException {@code 40001} if no f+1 say the same
    */
   StepResult perform(SqlStep given, long deadline) throws SQLException {
-    boolean checked = client.rules().isVersion2(deadline);
+    boolean checked = client.rules().recordsRows(deadline);
     SqlStep step = checked ? route.checked(given, clockMicros) : given;
     int index = stepsBegun++;
     answers.expectNone();

@@ -1,5 +1,9 @@
 package dev.lockstep.sql.client;
 
+import dev.lockstep.sql.message.Ability;
+import dev.lockstep.sql.message.Drawn;
+import dev.lockstep.sql.message.Isolation;
+import dev.lockstep.sql.message.Notification;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlFailure;
@@ -10,6 +14,7 @@ import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,13 +27,18 @@ import org.slf4j.LoggerFactory;
 final class ReplicatedSession implements SqlSession {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicatedSession.class);
 
+  /** How often a statement with auto-commit is run whose commit conflicts. */
+  private static final int TRIES_MAX = 50;
+
   private final ReplicatedSqlClient client;
   private final AdvisoryLocks locks;
   private boolean autoCommit = true;
   private boolean readOnly;
   private String schemaOrNull;
   private int timeoutMillis;
-  private boolean readCommitted;
+  private Isolation isolation = Isolation.SNAPSHOT;
+  private final SessionState state;
+  private final Notifications.Inbox inbox = new Notifications.Inbox();
   private boolean transactionalDdl;
   private final SingleSteps single = new SingleSteps();
   private volatile SessionTransaction writing;
@@ -40,6 +50,7 @@ final class ReplicatedSession implements SqlSession {
     this.client = client;
     locks = new AdvisoryLocks(client.group()::lock, client.newTransactionId(), this::abort);
     timeoutMillis = client.settings().timeoutMillis();
+    state = new SessionState(client.newTransactionId(), locks);
   }
 
   /** Has the group lend the advisory locks for longer. Any thread. */
@@ -116,7 +127,72 @@ final class ReplicatedSession implements SqlSession {
 
   @Override
   public void setReadCommitted(boolean on) {
-    readCommitted = on;
+    isolation = on ? Isolation.READ_COMMITTED : Isolation.SNAPSHOT;
+  }
+
+  @Override
+  public void setIsolation(Isolation level) throws SQLException {
+    if (level == Isolation.SERIALIZABLE) {
+      requireCommittee("SERIALIZABLE");
+    }
+    isolation = level;
+  }
+
+  private void requireCommittee(String what) throws SQLException {
+    if (!client.has(Ability.COMMITTEE)) {
+      throw SqlErrors.exception(
+          "0A000",
+          what
+              + " needs PostgreSQL and version 5 of the SQL rules; upgrade and start all replicas");
+    }
+  }
+
+  @Override
+  public void setLockTimeoutMillis(int millis) {
+    if (millis < 0) {
+      throw new IllegalArgumentException("a lock timeout cannot be " + millis + " ms");
+    }
+    state.lockMillis = millis;
+  }
+
+  @Override
+  public void lockDatabase() throws SQLException {
+    checkOpen();
+    if (autoCommit || readOnly) {
+      throw SqlErrors.exception(
+          readOnly ? "25006" : "25P01", "only a transaction that may write can lock the database");
+    }
+    done(writing().exclusively(schemaText(), new SqlStep.UseSchema(schemaText()), deadline()));
+  }
+
+  @Override
+  public void listen(String channel) throws SQLException {
+    checkOpen();
+    requireCommittee("LISTEN");
+    client.notifications().listen(inbox, channel, deadline());
+  }
+
+  @Override
+  public void unlisten(String channelOrNull) {
+    client.notifications().unlisten(inbox, channelOrNull);
+  }
+
+  @Override
+  public List<Notification> notifications(long millis) throws SQLException {
+    checkOpen();
+    return client.notifications().take(inbox, millis);
+  }
+
+  @Override
+  public boolean hasSent(Notification notification) {
+    return notification.origin() == state.origin;
+  }
+
+  /** Whether the committee runs the present transaction. Snapshots that only read need none. */
+  private boolean usesCommittee() throws SQLException {
+    return reading == null
+        && (autoCommit || !readOnly || isolation != Isolation.SNAPSHOT)
+        && (writing != null ? writing.hasCommittee() : client.has(Ability.COMMITTEE));
   }
 
   @Override
@@ -179,7 +255,7 @@ final class ReplicatedSession implements SqlSession {
     SqlResult result;
     if (!autoCommit) {
       result = inTransaction(step, deadline);
-    } else if (readOnly) {
+    } else if (readOnly && !usesCommittee()) {
       result = done(readAlone(step, deadline));
     } else {
       result = done(now(step, deadline));
@@ -190,7 +266,8 @@ final class ReplicatedSession implements SqlSession {
   /** Does what is about the session and not about a database; null if the statement is not. */
   private SqlResult ownResultOrNull(SqlStatement statement, FirstWord first, long deadline)
       throws SQLException {
-    AdvisoryCall call = first == FirstWord.MAY_READ ? AdvisoryCall.ofOrNull(statement) : null;
+    AdvisoryCall call =
+        first == FirstWord.MAY_READ && !usesCommittee() ? AdvisoryCall.ofOrNull(statement) : null;
     if (call == null) {
       return first == FirstWord.OTHER ? null : SessionSettings.executeOrNull(this, statement);
     }
@@ -210,7 +287,7 @@ final class ReplicatedSession implements SqlSession {
   }
 
   private SqlResult inTransaction(SqlStep step, long deadline) throws SQLException {
-    if (readOnly) {
+    if (readOnly && !usesCommittee()) {
       if (reading == null) {
         reading = new ReadTransaction(client.route(), schemaText(), ReadTransaction.clock());
       }
@@ -226,7 +303,10 @@ final class ReplicatedSession implements SqlSession {
           new SessionTransaction(
               client.route(),
               single,
-              readCommitted && client.rulesVersion() >= 4,
+              state,
+              client.has(Ability.COMMITTEE)
+                  ? new CommitteeTransaction(client.route(), state, isolation, readOnly, autoCommit)
+                  : null,
               transactionalDdl);
     }
     return writing;
@@ -245,11 +325,60 @@ final class ReplicatedSession implements SqlSession {
     throw SqlErrors.exception("08P01", "the replicas answered something else");
   }
 
-  /** A transaction of one step. If no command can hold it, a lease may. */
+  /**
+   * A transaction of one step. One that writes too much for the committee is executed where it is
+   * ordered.
+   */
   private StepResult now(SqlStep step, long deadline) throws SQLException {
+    if (!usesCommittee()) {
+      return ordered(step, deadline);
+    }
+    String sql = SingleSteps.mayRead(step) ? step.statements().get(0).sql() : null;
+    if (sql != null && !client.isWriter(sql)) {
+      StepResult read = readAlone(step, deadline);
+      if (!SingleSteps.needsWriting(read)) {
+        return read;
+      }
+      client.noteWriter(sql);
+    }
+    StepResult result = onCommittee(step, deadline);
+    if (!SessionTransaction.isTooLarge(result.failureOrNull())) {
+      return result;
+    }
+    state.drawn = Drawn.NONE;
+    return ordered(step, deadline);
+  }
+
+  private StepResult onCommittee(SqlStep step, long deadline) throws SQLException {
+    long changes = locks.changes();
+    for (int tries = 1; ; tries++) {
+      try {
+        StepResult result = writing().onCommittee(schemaText(), step, deadline);
+        end(result.failureOrNull() == null);
+        return result;
+      } catch (SQLTransactionRollbackException e) {
+        if (!SqlErrors.failure(e).isConflict()
+            || tries == TRIES_MAX
+            || locks.changes() != changes) {
+          throw e;
+        }
+      } finally {
+        endWithLocks(false);
+      }
+    }
+  }
+
+  /** If no command can hold it, a lease may. */
+  private StepResult ordered(SqlStep step, long deadline) throws SQLException {
     try {
       StepResult result = single.perform(client.route(), schemaText(), step, deadline);
-      if (!transactionalDdl || !SessionTransaction.isTooLarge(result.failureOrNull())) {
+      SqlFailure failure = result.failureOrNull();
+      if (failure != null && failure.sqlState().equals(SqlFailure.NEEDS_COMMITTEE)) {
+        return new StepResult.Failed(
+            "54000",
+            "a statement that sends notifications, takes advisory locks or skips locked rows cannot write this much; do it in parts");
+      }
+      if (!transactionalDdl || !SessionTransaction.isTooLarge(failure)) {
         return result;
       }
     } catch (SQLException e) {
@@ -276,7 +405,7 @@ final class ReplicatedSession implements SqlSession {
     }
     end(true);
     try {
-      return done(now(step, deadline));
+      return done(ordered(step, deadline));
     } finally {
       client.ids().forget();
     }
@@ -447,8 +576,7 @@ final class ReplicatedSession implements SqlSession {
         single.cancel();
         single.abort();
         if (open != null) {
-          open.cancel();
-          open.rollback();
+          open.abort();
         }
       } catch (SQLException e) {
         // The group ends it when its time is over.
@@ -459,6 +587,7 @@ final class ReplicatedSession implements SqlSession {
         read.end();
       }
       locks.end(System.nanoTime());
+      unlisten(null);
     }
   }
 
@@ -471,6 +600,7 @@ final class ReplicatedSession implements SqlSession {
         closed = true;
         client.forget(this);
         locks.end(deadline());
+        unlisten(null);
       }
     }
   }

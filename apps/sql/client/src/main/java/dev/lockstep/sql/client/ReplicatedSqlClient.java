@@ -5,6 +5,8 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.network.Endpoint;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.sql.message.Ability;
+import dev.lockstep.sql.message.CommitteeMessage;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
@@ -37,6 +39,9 @@ final class ReplicatedSqlClient implements SqlClient {
   /** Replicas that contradict others cause a verification this often at most. */
   private static final long VERIFY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
+  private static final int WRITERS_MAX = 1000;
+  private static final int WRITER_CHARACTERS_MAX = 10_000;
+
   private Path clusterFileOrNull;
   private byte[] clusterBytes;
   private final SecureRandom random = new SecureRandom();
@@ -46,7 +51,14 @@ final class ReplicatedSqlClient implements SqlClient {
   private final Group group;
   private final IdBlocks ids;
   private final GroupRules rules;
-  private final Crowds crowds = new Crowds();
+  private final Committee committee = new Committee(this);
+  private final Notifications notifications = new Notifications(this);
+  private final Set<CommitteeTransaction> transactions = ConcurrentHashMap.newKeySet();
+  private final ScheduledExecutorService settler = thread("lockstep-sql-committee");
+
+  /** The texts that a read has turned out not to be enough for. */
+  private final Set<String> writers = ConcurrentHashMap.newKeySet();
+
   private final Set<ReplicatedSession> sessions = ConcurrentHashMap.newKeySet();
   private final AtomicLong verifiedNanos = new AtomicLong(System.nanoTime() - VERIFY_PAUSE_NANOS);
   private final ExecutorService background = thread("lockstep-sql-verify");
@@ -63,7 +75,7 @@ final class ReplicatedSqlClient implements SqlClient {
       SqlClientSettings settings) {
     this.settings = Objects.requireNonNull(settings, "settings");
     proxy = ordering.build();
-    links = new SessionLinks(cluster, credentials, sessionPorts);
+    links = new SessionLinks(cluster, credentials, sessionPorts, this::onMessage);
     group =
         new Group(
             proxy,
@@ -76,6 +88,61 @@ final class ReplicatedSqlClient implements SqlClient {
         AdvisoryLocks.KEEP_MICROS,
         AdvisoryLocks.KEEP_MICROS,
         TimeUnit.MICROSECONDS);
+    timer.scheduleWithFixedDelay(this::keepAlive, 1, 1, TimeUnit.SECONDS);
+    settler.scheduleWithFixedDelay(
+        () ->
+            transactions.forEach(
+                each ->
+                    each.keep(
+                        System.nanoTime()
+                            + TimeUnit.MILLISECONDS.toNanos(settings.operationPatienceMillis()))),
+        500,
+        500,
+        TimeUnit.MILLISECONDS);
+  }
+
+  private void keepAlive() {
+    if (!transactions.isEmpty()) {
+      committee.keepAlive();
+    }
+    notifications.ask();
+  }
+
+  private void onMessage(int replica, CommitteeMessage message) {
+    if (message instanceof CommitteeMessage.Report report) {
+      committee.onReport(replica, report);
+    } else if (message instanceof CommitteeMessage.Notified notified) {
+      notifications.onNotified(replica, notified);
+    }
+  }
+
+  Committee committee() {
+    return committee;
+  }
+
+  Notifications notifications() {
+    return notifications;
+  }
+
+  void opened(CommitteeTransaction transaction) {
+    transactions.add(transaction);
+  }
+
+  void closed(CommitteeTransaction transaction) {
+    transactions.remove(transaction);
+  }
+
+  boolean isWriter(String sql) {
+    return writers.contains(sql);
+  }
+
+  void noteWriter(String sql) {
+    if (writers.size() >= WRITERS_MAX) {
+      writers.clear();
+    }
+    if (sql.length() <= WRITER_CHARACTERS_MAX) {
+      writers.add(sql);
+    }
   }
 
   private static ScheduledExecutorService thread(String name) {
@@ -175,7 +242,7 @@ final class ReplicatedSqlClient implements SqlClient {
   }
 
   Route route() {
-    return new Route(this, group, ids, crowds);
+    return new Route(this, group, ids);
   }
 
   /** For tasks that never wait. */
@@ -185,8 +252,16 @@ final class ReplicatedSqlClient implements SqlClient {
 
   @Override
   public int rulesVersion() throws SQLException {
-    rules.isVersion2(deadline());
+    rules.recordsRows(deadline());
     return rules.version();
+  }
+
+  @Override
+  public boolean has(Ability ability) throws SQLException {
+    int version = rulesVersion();
+    return ability.isIn(version, false)
+        || (ability.isIn(version, true)
+            && "PostgreSQL".equals(databaseProperties().get("getDatabaseProductName")));
   }
 
   void forget(ReplicatedSession session) {
@@ -245,6 +320,7 @@ final class ReplicatedSqlClient implements SqlClient {
     background.shutdownNow();
     keeper.shutdownNow();
     timer.shutdownNow();
+    settler.shutdownNow();
     proxy.close();
     links.close();
   }

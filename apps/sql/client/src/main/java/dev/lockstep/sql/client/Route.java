@@ -9,11 +9,11 @@ import org.jspecify.annotations.NullMarked;
  * lease.
  */
 @NullMarked
-record Route(ReplicatedSqlClient client, Group group, IdBlocks ids, Crowds crowds) {
-  /** A lease waits for nobody, and keeps no reserved values, which its rollback would free. */
+record Route(ReplicatedSqlClient client, Group group, IdBlocks ids) {
+  /** A lease keeps no reserved values, which its rollback would free. */
   Route leased(long transaction, int index) {
     Group leased = group.leased(transaction, index);
-    return new Route(client, leased, new IdBlocks(leased, 1), new Crowds());
+    return new Route(client, leased, new IdBlocks(leased, 1));
   }
 
   /** A statement or a batch in the form of version 2 of the rules; any other step as it is. */

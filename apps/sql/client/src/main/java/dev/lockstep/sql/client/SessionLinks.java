@@ -15,6 +15,7 @@ import dev.lockstep.network.Trust;
 import dev.lockstep.network.wire.GroupId;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.message.CommitteeMessage;
 import dev.lockstep.sql.message.SessionMessage;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -27,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -38,6 +40,8 @@ final class SessionLinks implements AutoCloseable {
     void onAnswer(int replica, SessionMessage.Answer answer);
 
     default void onVoucher(int replica, SessionMessage.Voucher voucher) {}
+
+    default void onReply(int replica, CommitteeMessage.Reply reply) {}
 
     /** What was sent to this replica before is lost. */
     void onConnected(int replica);
@@ -57,13 +61,22 @@ final class SessionLinks implements AutoCloseable {
   private final EventLoop loop = group.next();
   private final ReplicaLinks links;
   private final Contacts contacts;
+  private final BiConsumer<Integer, CommitteeMessage> others;
   private final List<Endpoint> configured;
   private volatile View followed;
   private final Map<Long, Listener> listeners = new ConcurrentHashMap<>();
   private final Set<DigestListener> digestListeners = new CopyOnWriteArraySet<>();
   private final Set<Integer> connected = ConcurrentHashMap.newKeySet();
 
-  SessionLinks(ClusterConfig cluster, ClientCredentials credentials, List<Endpoint> endpoints) {
+  /**
+   * @param others hears, with the replica, of what a committee says about no transaction
+   */
+  SessionLinks(
+      ClusterConfig cluster,
+      ClientCredentials credentials,
+      List<Endpoint> endpoints,
+      BiConsumer<Integer, CommitteeMessage> others) {
+    this.others = others;
     configured = List.copyOf(endpoints);
     followed = cluster.view();
     ClusterTrust clusterTrust = cluster.trust();
@@ -131,6 +144,10 @@ final class SessionLinks implements AutoCloseable {
     public void onMessage(int replica, byte[] bytes) {
       SessionMessage message;
       try {
+        if (CommitteeMessage.isOne(bytes)) {
+          onMessage(replica, CommitteeMessage.decode(bytes));
+          return;
+        }
         message = SessionMessage.decode(bytes);
       } catch (RefusedException e) {
         return; // a replica that talks nonsense is one that says nothing
@@ -147,6 +164,17 @@ final class SessionLinks implements AutoCloseable {
         }
       } else if (message instanceof SessionMessage.Digest digest) {
         digestListeners.forEach(each -> each.onDigest(replica, digest));
+      }
+    }
+
+    private void onMessage(int replica, CommitteeMessage message) {
+      if (!(message instanceof CommitteeMessage.Reply reply)) {
+        others.accept(replica, message);
+        return;
+      }
+      Listener listener = listeners.get(reply.answer().transaction());
+      if (listener != null) {
+        listener.onReply(replica, reply);
       }
     }
 
@@ -178,6 +206,10 @@ final class SessionLinks implements AutoCloseable {
     }
   }
 
+  boolean isConnected(int replica) {
+    return connected.contains(replica);
+  }
+
   void listen(long transaction, Listener listener) {
     listeners.put(transaction, listener);
   }
@@ -201,7 +233,16 @@ final class SessionLinks implements AutoCloseable {
 
   /** The same with several, which travel together. */
   void send(List<Integer> replicas, List<SessionMessage> messages) {
-    List<byte[]> encoded = messages.stream().map(SessionMessage::encode).toList();
+    sendEncoded(replicas, messages.stream().map(SessionMessage::encode).toList());
+  }
+
+  void send(List<Integer> replicas, CommitteeMessage message) {
+    if (!replicas.isEmpty()) {
+      sendEncoded(replicas, List.of(message.encode()));
+    }
+  }
+
+  private void sendEncoded(List<Integer> replicas, List<byte[]> encoded) {
     loop.execute(
         () -> {
           for (int replica : replicas) {

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.client;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.message.SqlResult;
@@ -73,9 +74,7 @@ final class SessionSettings {
     Matcher path = WHOLE_PATH.matcher(sql);
     Matcher setting = SETTING.matcher(sql);
     boolean setsPath = path.matches() && sql.contains("\", \"");
-    if (!(setsPath || setting.matches())
-        || session.foldsToUpperCase()
-        || session.client().rulesVersion() < 4) {
+    if (!(setsPath || setting.matches()) || !session.client().has(Ability.SESSION_SCOPES)) {
       return false;
     }
     String now = session.schemaText();

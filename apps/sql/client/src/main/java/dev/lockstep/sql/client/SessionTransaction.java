@@ -1,24 +1,26 @@
 package dev.lockstep.sql.client;
 
-import dev.lockstep.sql.message.ResultHash;
+import dev.lockstep.sql.message.Ability;
+import dev.lockstep.sql.message.Drawn;
+import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlFailure;
+import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepBytes;
 import dev.lockstep.sql.message.StepResult;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session's transaction that may write. It takes no more than it needs: at READ COMMITTED nothing
- * while it only reads, then a {@link WriteTransaction}, and a {@link LeasedTransaction} once it
- * changes the schema or outgrows a command. One thread at a time, but for {@link #cancel} and
- * {@link #rollback}.
+ * A session's transaction that may write. It runs on the committee, or in a group without one as a
+ * {@link WriteTransaction}. It becomes a {@link LeasedTransaction} once it changes the schema or
+ * outgrows a command. One thread at a time, but for {@link #cancel} and {@link #abort}.
  */
 @NullMarked
 final class SessionTransaction {
@@ -31,25 +33,37 @@ final class SessionTransaction {
 
   private final Route route;
   private final SingleSteps steps;
-  private final boolean readCommitted;
+  private final SessionState session;
+  private final @Nullable CommitteeTransaction committee;
   private final boolean mayLease;
-
-  /** The savepoints that were set while it only read. */
-  private final List<SqlStep> savepoints = new ArrayList<>();
 
   /** A commit has each of them once. */
   private final Set<String> texts = new HashSet<>();
 
   private String firstSchema = "";
   private long bytes = COMMIT_BYTES;
+  private boolean hasBegun;
   private volatile @Nullable WriteTransaction writing;
   private volatile @Nullable LeasedTransaction leased;
 
-  SessionTransaction(Route route, SingleSteps steps, boolean readCommitted, boolean mayLease) {
+  /**
+   * @param mayLease whether a {@link WriteTransaction} may outgrow a command
+   */
+  SessionTransaction(
+      Route route,
+      SingleSteps steps,
+      SessionState session,
+      @Nullable CommitteeTransaction committee,
+      boolean mayLease) {
     this.route = route;
     this.steps = steps;
-    this.readCommitted = readCommitted;
+    this.session = session;
+    this.committee = committee;
     this.mayLease = mayLease;
+  }
+
+  boolean hasCommittee() {
+    return committee != null;
   }
 
   @Nullable LeasedTransaction leased() {
@@ -58,32 +72,63 @@ final class SessionTransaction {
 
   /** Whether it has done nothing that the application could notice. */
   boolean isEmpty() {
-    return !readCommitted && writing == null && leased == null;
+    return !hasBegun && writing == null && leased == null;
   }
 
   /** Does a step in the session's present schema. */
   StepResult perform(String schema, SqlStep step, long deadline) throws SQLException {
-    if (leased != null || (bytes > route.group().commandBytesMax() && !hasFailed())) {
+    if (leased != null || (isTooLarge() && !hasFailed())) {
       return exclusively(schema, step, deadline);
+    } else if (committee == null) {
+      return onSnapshot(schema, step, deadline);
     }
+    StepResult result = onCommittee(schema, step, deadline);
+    return isTooLarge(result.failureOrNull()) ? exclusively(schema, step, deadline) : result;
+  }
+
+  /** A step that is too large for the committee fails, and leaves the transaction as it was. */
+  StepResult onCommittee(String schema, SqlStep step, long deadline) throws SQLException {
+    hasBegun = true;
+    if (step instanceof SqlStep.UseSchema use && SessionScope.isOne(use.schema()) && !hasFailed()) {
+      return LeasedTransaction.DONE;
+    } else if (StepBytes.of(step).length > route.group().commandBytesMax() - COMMIT_BYTES
+        && !hasFailed()) {
+      return new StepResult.Failed(
+          new SqlFailure("54000", SqlFailure.TOO_LARGE, "the statement has too many bytes"));
+    }
+    return followedUp(
+        schema, Objects.requireNonNull(committee).perform(schema, step, deadline), deadline);
+  }
+
+  /** Executes the statements with which a function has ended. */
+  private StepResult followedUp(String schema, StepResult result, long deadline)
+      throws SQLException {
+    long nanos = deadline - System.nanoTime();
+    for (String sql : Objects.requireNonNull(committee).takeStatements()) {
+      StepResult later =
+          exclusively(
+              schema,
+              new SqlStep.Execute(SqlStatement.of(sql), List.of()),
+              System.nanoTime() + nanos);
+      if (later.failureOrNull() != null) {
+        return later;
+      }
+    }
+    return result;
+  }
+
+  private StepResult onSnapshot(String schema, SqlStep step, long deadline) throws SQLException {
     WriteTransaction open = writing;
     if (open == null) {
-      StepResult read = readCommitted ? withoutSnapshot(schema, step, deadline) : null;
-      if (read != null) {
-        return read;
-      }
-      open = WriteTransaction.begin(route, schema, step, new Retries(readCommitted), deadline);
+      open = WriteTransaction.begin(route, schema, deadline);
       writing = open;
       firstSchema = schema;
-      for (SqlStep savepoint : savepoints) {
-        open.performBatch(savepoint, deadline);
-      }
     }
     StepResult result = open.performBatch(step, deadline);
     if (mayLease) {
       int last = open.claims().size() - 1;
       if (isTooLarge(result.failureOrNull())) {
-        return lease(last, lease -> lease.perform(schema, step, deadline));
+        return lease(last, lease -> lease.perform(schema, step, deadline), deadline);
       }
       bytes +=
           CLAIM_BYTES
@@ -100,50 +145,39 @@ final class SessionTransaction {
     return failure != null && failure.vendorCode() == SqlFailure.TOO_LARGE;
   }
 
-  private boolean hasFailed() {
-    WriteTransaction open = writing;
-    return open != null && open.isFailed();
+  private boolean isTooLarge() {
+    return committee == null ? bytes > route.group().commandBytesMax() : !committee.fits();
   }
 
-  /** Null if the step needs the transaction to begin. So does a failure, which has to fail it. */
-  private @Nullable StepResult withoutSnapshot(String schema, SqlStep step, long deadline)
-      throws SQLException {
-    if (step instanceof SqlStep.Savepoint savepoint) {
-      int at =
-          savepoints.lastIndexOf(
-              new SqlStep.Savepoint(SqlStep.Savepoint.Action.SET, savepoint.name()));
-      if (savepoint.action() == SqlStep.Savepoint.Action.SET) {
-        savepoints.add(step);
-      } else if (at < 0) {
-        return null;
-      } else {
-        savepoints
-            .subList(
-                savepoint.action() == SqlStep.Savepoint.Action.RELEASE ? at : at + 1,
-                savepoints.size())
-            .clear();
-      }
-    } else if (!(step instanceof SqlStep.UseSchema)) {
-      StepResult read =
-          SingleSteps.mayRead(step)
-              ? steps.read(route, schema, step, SqlStep.Checked.NO_CLOCK, deadline)
-              : null;
-      if (read instanceof StepResult.Failed failed && failed.failure().sqlState().equals("57014")) {
-        throw SqlErrors.exception(failed.failure());
-      }
-      return read instanceof StepResult.Failed ? null : read;
-    }
-    return LeasedTransaction.DONE;
+  private boolean hasFailed() {
+    WriteTransaction open = writing;
+    return open != null ? open.isFailed() : committee != null && committee.isFailed();
   }
 
   /** Does a step, and all later ones, with the database to itself. */
   StepResult exclusively(String schema, SqlStep step, long deadline) throws SQLException {
-    WriteTransaction open = writing;
-    if (open != null && open.isFailed()) {
-      return open.performBatch(step, deadline);
+    if (leased == null && hasFailed()) {
+      return committee == null
+          ? onSnapshot(schema, step, deadline)
+          : committee.perform(schema, step, deadline);
     }
     return lease(
-        open == null ? 0 : open.claims().size(), lease -> lease.perform(schema, step, deadline));
+        claimCount(),
+        lease -> {
+          StepResult result = lease.perform(schema, step, deadline);
+          SqlFailure failure = result.failureOrNull();
+          return committee != null
+                  && failure != null
+                  && failure.sqlState().equals(SqlFailure.NEEDS_COMMITTEE)
+              ? followedUp(schema, committee.performIn(lease, schema, step, deadline), deadline)
+              : result;
+        },
+        deadline);
+  }
+
+  private int claimCount() {
+    WriteTransaction open = writing;
+    return open == null ? 0 : open.claims().size();
   }
 
   private interface Use {
@@ -151,30 +185,32 @@ final class SessionTransaction {
   }
 
   /** Hands so many steps of the open transaction over to the lease, if there is none yet. */
-  private StepResult lease(int count, Use use) throws SQLException {
+  private StepResult lease(int count, Use use, long deadline) throws SQLException {
     LeasedTransaction lease = leased;
     if (lease != null) {
       return use.of(lease);
-    } else if (route.client().rulesVersion() < 4) {
+    } else if (!route.client().has(Ability.SCHEMA_LEASE)) {
       throw SqlErrors.exception(
           "0A000",
           "a transaction can change the schema or be this large only under version 4 of the SQL rules; upgrade and start all replicas");
     }
     WriteTransaction open = writing;
+    long time =
+        committee == null
+            ? 0
+            : committee.timeMicros() != 0
+                ? committee.timeMicros()
+                : route.client().committee().fresh(route.group(), deadline).timeMicros();
     lease =
         new LeasedTransaction(
-            route, steps, open == null ? route.client().newTransactionId() : open.id());
+            route, steps, open == null ? route.client().newTransactionId() : open.id(), time);
     leased = lease;
     writing = null;
-    if (open == null) {
-      for (SqlStep savepoint : savepoints) {
-        lease.remember("", savepoint, ResultHash.of(LeasedTransaction.DONE));
-      }
-      return use.of(lease);
+    if (committee != null) {
+      committee.moveInto(lease);
     }
-    open.claims().restorePlainReads();
     String schema = firstSchema;
-    for (int i = 0; i < count; i++) {
+    for (int i = 0; open != null && i < count; i++) {
       SqlStep step = open.claims().step(i);
       schema = step instanceof SqlStep.UseSchema next ? next.schema() : schema;
       lease.remember(schema, step, open.claims().shown(i));
@@ -182,7 +218,12 @@ final class SessionTransaction {
     try {
       return use.of(lease);
     } finally {
-      open.rollback(); // only now, so that the lease has got its time
+      // Only now, so that the lease has got its time, and nobody its locks.
+      if (open != null) {
+        open.rollback();
+      } else if (committee != null) {
+        committee.leaveCommittee();
+      }
     }
   }
 
@@ -196,22 +237,42 @@ final class SessionTransaction {
 
   void commit(long deadline) throws SQLException {
     WriteTransaction open = writing;
-    if (open != null
-        && (bytes <= route.group().commandBytesMax()
-            || open.isFailed()
-            || route.client().rulesVersion() < 4)) {
-      open.commit(deadline);
-    } else if (open != null || leased != null) {
+    if (leased != null
+        || (isTooLarge() && !hasFailed() && route.client().has(Ability.SCHEMA_LEASE))) {
+      session.drawn = Drawn.NONE; // what the lease has drawn is not known here
       lease(
-          open == null ? 0 : open.claims().size(),
+          claimCount(),
           lease -> {
             lease.commit(deadline);
             return LeasedTransaction.DONE;
-          });
+          },
+          deadline);
+    } else if (open != null) {
+      open.commit(deadline);
+    } else if (committee != null) {
+      committee.commit(deadline);
     }
   }
 
   void rollback() throws SQLException {
+    if (committee != null) {
+      committee.rollback();
+    }
+    if (leased != null) {
+      session.drawn = Drawn.NONE;
+    }
+    endOrdered();
+  }
+
+  void abort() throws SQLException {
+    if (committee != null) {
+      committee.abandon();
+    }
+    cancel();
+    endOrdered();
+  }
+
+  private void endOrdered() throws SQLException {
     WriteTransaction open = writing;
     LeasedTransaction lease = leased;
     if (lease != null) {
@@ -222,6 +283,7 @@ final class SessionTransaction {
   }
 
   void cancel() {
+    Optional.ofNullable(committee).ifPresent(CommitteeTransaction::cancel);
     Optional.ofNullable(writing).ifPresent(WriteTransaction::cancel);
   }
 }

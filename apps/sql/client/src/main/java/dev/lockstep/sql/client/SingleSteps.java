@@ -8,6 +8,7 @@ import dev.lockstep.sql.message.StepResult;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,8 @@ final class SingleSteps {
 
   /** Whether a read was refused because it is more than that. */
   static boolean needsWriting(StepResult read) {
-    return read instanceof StepResult.Failed failed && failed.failure().sqlState().equals("25006");
+    return read instanceof StepResult.Failed failed
+        && Set.of("25006", SqlFailure.NEEDS_COMMITTEE).contains(failed.failure().sqlState());
   }
 
   static boolean mayRead(SqlStep step) {
@@ -72,7 +74,7 @@ final class SingleSteps {
       }
     }
     try {
-      SqlStep step = route.client().rules().isVersion2(deadline) ? route.checked(given, 0) : given;
+      SqlStep step = route.client().rules().recordsRows(deadline) ? route.checked(given, 0) : given;
       SqlReply reply = route.group().call(new SqlCommand.ExecuteNow(schema, step), deadline);
       if (!(reply instanceof SqlReply.Result result)) {
         throw Group.unexpected(reply);
@@ -94,8 +96,7 @@ final class SingleSteps {
     long nanos = deadline - System.nanoTime();
     for (int attempts = 1; ; attempts++) {
       try {
-        WriteTransaction alone =
-            WriteTransaction.begin(route, schema, step, new Retries(false), deadline);
+        WriteTransaction alone = WriteTransaction.begin(route, schema, deadline);
         writing = alone;
         StepResult result = alone.performBatch(step, deadline);
         if (result.failureOrNull() == null) {

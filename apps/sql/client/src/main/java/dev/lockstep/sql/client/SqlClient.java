@@ -6,6 +6,7 @@ import dev.lockstep.config.ClientSettings;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.network.Endpoint;
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.TrialLoad;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,6 +87,11 @@ public interface SqlClient extends AutoCloseable {
   /** The version of the SQL rules that the group follows. It may rise later. */
   default int rulesVersion() throws SQLException {
     return 1;
+  }
+
+  /** Whether the group's engine and its version of the SQL rules have an ability. */
+  default boolean has(Ability ability) throws SQLException {
+    return ability.isIn(rulesVersion(), false);
   }
 
   /** A session of its own, with auto-commit on. Sends nothing. */

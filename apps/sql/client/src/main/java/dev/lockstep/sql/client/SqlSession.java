@@ -1,5 +1,7 @@
 package dev.lockstep.sql.client;
 
+import dev.lockstep.sql.message.Isolation;
+import dev.lockstep.sql.message.Notification;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlRows;
@@ -8,9 +10,9 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * A series of transactions under snapshot isolation, as a JDBC connection is one. A transaction
- * begins with the first statement after the last one ended; without auto-commit it ends with {@link
- * #commit} or {@link #rollback}. Opening a session sends nothing.
+ * A series of transactions, as a JDBC connection is one. A transaction begins with the first
+ * statement after the last one ended; without auto-commit it ends with {@link #commit} or {@link
+ * #rollback}. Opening a session sends nothing.
  *
  * <p>For one thread at a time; {@link #cancel}, {@link #abort} and {@link #isClosed} for any. All
  * calls wait for their results, for as long as {@link #setTimeoutMillis} says. They throw the
@@ -77,11 +79,60 @@ public interface SqlSession extends AutoCloseable {
   }
 
   /**
-   * Whether the next transactions take their snapshot only at the first write or lock, and are
-   * repeated after conflicts for as long as their results stay the same. Each read before that sees
-   * all commits. No effect before version 4 of the SQL rules.
+   * Like {@link #setIsolation} with {@link Isolation#READ_COMMITTED}, or else {@link
+   * Isolation#SNAPSHOT}.
    */
   default void setReadCommitted(boolean on) {}
+
+  /**
+   * The level of the next transactions; {@link Isolation#SNAPSHOT} at first. A group without {@link
+   * Ability#COMMITTEE} always gives that one.
+   *
+   * @throws SQLException {@code 0A000} if such a group is asked for {@link Isolation#SERIALIZABLE}
+   */
+  default void setIsolation(Isolation level) throws SQLException {
+    if (level == Isolation.SERIALIZABLE) {
+      throw SqlErrors.exception("0A000", "this session is not serializable");
+    }
+    setReadCommitted(level == Isolation.READ_COMMITTED);
+  }
+
+  /**
+   * How long a statement waits for a lock before it fails with {@code 55P03}; 0, as at first, for
+   * no limit. Only with {@link Ability#COMMITTEE}.
+   */
+  default void setLockTimeoutMillis(int millis) {}
+
+  /** Gives the open transaction the whole database, as a definition would. */
+  default void lockDatabase() throws SQLException {
+    throw SqlErrors.exception("0A000", "this session cannot lock the database");
+  }
+
+  /**
+   * From now on the session gets the notifications that transactions commit on a channel. Only with
+   * {@link Ability#COMMITTEE}.
+   */
+  default void listen(String channel) throws SQLException {
+    throw SqlErrors.exception("0A000", "this session gets no notifications");
+  }
+
+  /** Ends that for a channel, or with null for all. */
+  default void unlisten(String channelOrNull) {}
+
+  /**
+   * The notifications since the last call, in the order of their commits. Any thread.
+   *
+   * @param millis how long it waits if there is none
+   * @throws SQLException {@code 08006} if the session has missed some
+   */
+  default List<Notification> notifications(long millis) throws SQLException {
+    return List.of();
+  }
+
+  /** Whether a notification comes from this session. */
+  default boolean hasSent(Notification notification) {
+    return false;
+  }
 
   /** Executes one statement. */
   SqlResult execute(SqlStatement statement) throws SQLException;

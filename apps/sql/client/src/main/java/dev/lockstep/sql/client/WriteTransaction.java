@@ -32,9 +32,8 @@ final class WriteTransaction {
 
   private final ReplicatedSqlClient client;
   private final Route route;
-  private final Retries retries;
+  private final Retries retries = new Retries();
   private final String schema;
-  private final Crowds.Place place;
 
   /** Another one when the group has ended the transaction, and it is begun anew. */
   private volatile long id;
@@ -44,7 +43,7 @@ final class WriteTransaction {
   private final Answers answers = new Answers();
   private final Vouchers vouchers;
   private final Followers followers;
-  private final Reservation reservation;
+
   private final Set<Integer> outvoted = new HashSet<>();
   private int master;
   private long epoch;
@@ -56,126 +55,71 @@ final class WriteTransaction {
   /** Whether going back to a savepoint mends it. */
   private boolean mendable;
 
-  private WriteTransaction(
-      Route route, String schema, Crowds.Place place, boolean checked, Retries retries) {
+  private WriteTransaction(Route route, String schema, boolean checked) {
     this.route = route;
-    this.retries = retries;
+
     this.checked = checked;
     client = route.client();
     this.schema = schema;
-    this.place = place;
+
     vouchers = new Vouchers(client);
     followers = new Followers(client, claims);
-    reservation = new Reservation(client.links());
   }
 
-  /**
-   * Begins one.
-   *
-   * @param first its first step, which is not done yet
-   */
-  static WriteTransaction begin(
-      Route route, String schema, SqlStep first, Retries retries, long deadline)
-      throws SQLException {
-    boolean checked = route.client().rules().isVersion2(deadline);
+  static WriteTransaction begin(Route route, String schema, long deadline) throws SQLException {
     WriteTransaction transaction =
-        new WriteTransaction(route, schema, route.crowds().join(first), checked, retries);
-    transaction.begin(false, false, deadline);
+        new WriteTransaction(route, schema, route.client().rules().recordsRows(deadline));
+    transaction.begin(deadline);
     return transaction;
   }
 
-  private void begin(boolean renews, boolean mayHaveHeld, long deadline) throws SQLException {
-    long next = client.newTransactionId();
-    boolean begun = false;
-    try {
-      if (!renews) {
-        place.awaitTurn(deadline);
-        place.begun();
-      }
-      SqlCommand.Begin begin = new SqlCommand.Begin(next, schema);
-      SqlReply reply =
-          renews ? renew(begin, mayHaveHeld, deadline) : route.group().call(begin, deadline);
-      if (!(reply instanceof SqlReply.Begun known)) {
-        throw Group.unexpected(reply);
-      }
-      master = known.master();
-      epoch = known.epoch();
-      followers.reset();
-      begun = true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw SqlErrors.exception("57014", "interrupted while waiting for other transactions");
-    } finally {
-      client.links().forget(id);
-      id = next;
-      attempt = 0;
-      answers.clear();
-      vouchers.forget();
-      if (begun) {
-        client.links().listen(id, new TransactionListener(answers, vouchers, followers));
-      } else {
-        place.leave(false);
-      }
+  private void begin(long deadline) throws SQLException {
+    client.links().forget(id);
+    id = client.newTransactionId();
+    attempt = 0;
+    answers.clear();
+    vouchers.forget();
+    SqlReply reply = route.group().call(new SqlCommand.Begin(id, schema), deadline);
+    if (!(reply instanceof SqlReply.Begun known)) {
+      throw Group.unexpected(reply);
     }
-  }
-
-  private SqlReply renew(SqlCommand.Begin begin, boolean mayHaveHeld, long deadline)
-      throws SQLException {
-    Renewal renewal = new Renewal(route.group(), claims, id, begin);
-    long until = Renewal.extended(deadline);
-    return mayHaveHeld && claims.havePlainReads()
-        ? renewal.confirmed(vouchers, attempt, this::passOn, until)
-        : renewal.unconfirmed(until);
+    master = known.master();
+    epoch = known.epoch();
+    followers.reset();
+    client.links().listen(id, new TransactionListener(answers, vouchers, followers));
   }
 
   /**
    * The group has ended the transaction, or another one was committed first. If its steps come to
    * the same on a snapshot of now, it might as well have begun now, and nobody notices.
    *
-   * @param mayHaveHeld whether only a new step has failed, so that the earlier ones may still stand
    * @return whether it is under way again; if not, it is rolled back
    */
-  private boolean begunAgain(SqlFailure why, boolean mayHaveHeld, long deadline)
-      throws SQLException {
-    if (why.isConflict() && !retries.readCommitted()) {
-      place.conflict(claims.size());
-    }
-    if (!retries.allow(why, claims, deadline)) {
+  private boolean begunAgain(SqlFailure why, long deadline) throws SQLException {
+    if (!retries.allow(why, claims)) {
       return false;
     }
     boolean again = false;
     try {
-      SqlFailure hindrance = null;
-      do {
-        hindrance = onNewSnapshotOrNull(mayHaveHeld && hindrance == null, deadline);
-      } while (hindrance != null
-          && retries.readCommitted()
-          && retries.allow(hindrance, claims, deadline));
-      again = hindrance == null;
+      rollback();
+      begin(deadline);
+      again = repeated(deadline);
     } finally {
       if (!again) {
         rollback();
       }
     }
-    if (!again && !why.sqlState().equals("40001")) {
-      throw SqlErrors.exception(SqlFailure.conflict());
-    }
     return again;
   }
 
-  /** Begins anew and repeats the steps; returns why that fails, if it does. */
-  private SqlFailure onNewSnapshotOrNull(boolean mayHaveHeld, long deadline) throws SQLException {
-    if (!retries.readCommitted()) {
-      end();
-    }
-    begin(retries.readCommitted(), mayHaveHeld, deadline);
+  private boolean repeated(long deadline) throws SQLException {
     try {
       if (!repeat(deadline)) {
         replaceMaster(deadline);
       }
-      return null;
+      return true;
     } catch (SQLTransactionRollbackException e) {
-      return SqlErrors.failure(e);
+      return false;
     }
   }
 
@@ -187,7 +131,7 @@ final class WriteTransaction {
       failure = SqlErrors.STALE_SNAPSHOT; // stays if anything goes wrong
       mendable = false;
       if (route.group().isStale(new SqlCommand.CheckLock(key, id, -1), deadline)
-          && !begunAgain(failure, false, deadline)) {
+          && !begunAgain(failure, deadline)) {
         throw SqlErrors.exception(failure);
       }
       failure = before;
@@ -225,9 +169,7 @@ final class WriteTransaction {
     try {
       StepResult result = exchange(step, deadline);
       failure = result.failureOrNull();
-      if (failure != null && failure.sqlState().equals("40001")) {
-        place.leave(false); // its locks are free
-      }
+
       mendable =
           failure != null
               && !failure.sqlState().startsWith("40")
@@ -238,10 +180,6 @@ final class WriteTransaction {
       failure = new SqlFailure(String.valueOf(e.getSQLState()), 0, e.getMessage());
       mendable = EXHAUSTED_SEQUENCE.contains(failure.sqlState()); // the step has not begun
       throw e;
-    } finally {
-      if (failure != null && !(mendable && claims.haveSavepoints())) {
-        reservation.release();
-      }
     }
   }
 
@@ -258,7 +196,7 @@ final class WriteTransaction {
         replaceMaster(deadline);
         send(index, step);
       } else if (answer.result().failureOrNull() != null
-          && begunAgain(answer.result().failureOrNull(), true, deadline)) {
+          && begunAgain(answer.result().failureOrNull(), deadline)) {
         send(index, step);
       } else if (answer.result().needsValues()) {
         step = route.ids().supply(step, answer.result(), deadline);
@@ -279,9 +217,7 @@ final class WriteTransaction {
   }
 
   private void send(int index, SqlStep step) {
-    if (index == 0 && retries.readCommitted()) {
-      reservation.moveTo(master, id);
-    }
+
     answers.expect(List.of(master), attempt, index);
     client
         .links()
@@ -377,10 +313,8 @@ final class WriteTransaction {
       if ("54000".equals(e.getSQLState())) {
         rollback();
       }
-      reservation.release();
       throw e;
     } finally {
-      place.leave(false);
       client.links().forget(id);
     }
   }
@@ -394,19 +328,19 @@ final class WriteTransaction {
       Map<Integer, byte[]> given = vouchers.given();
       CompletableFuture<byte[]> call =
           route.group().order(claims.commit(id, given, route.group().commandBytesMax()), deadline);
-      place.committing(!given.isEmpty());
+
       SqlReply reply = route.group().await(call, deadline);
       if (!(reply instanceof SqlReply.Committed)) {
         throw Group.unexpected(reply);
       }
-      place.committed(!given.isEmpty());
+
       return true;
     } catch (SQLTransactionRollbackException e) {
       if (e.getErrorCode() == SqlFailure.UNTRIED) {
         gatherVouchers(deadline);
         return false;
       }
-      if (begunAgain(SqlErrors.failure(e), false, deadline)) {
+      if (begunAgain(SqlErrors.failure(e), deadline)) {
         return false;
       }
       throw e;
@@ -419,7 +353,7 @@ final class WriteTransaction {
       return;
     }
     if (vouchers.metConflict(attempt)) {
-      if (begunAgain(SqlFailure.conflict(), false, deadline)) {
+      if (begunAgain(SqlFailure.conflict(), deadline)) {
         return;
       }
       rollback();
@@ -468,12 +402,7 @@ final class WriteTransaction {
 
   /** Does not wait: what comes after it is ordered after it. */
   void rollback() throws SQLException {
-    place.leave(false);
-    reservation.release();
-    end();
-  }
 
-  private void end() throws SQLException {
     client.links().forget(id);
     route.group().order(new SqlCommand.Rollback(id));
   }

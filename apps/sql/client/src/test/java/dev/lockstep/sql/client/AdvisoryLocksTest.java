@@ -22,7 +22,7 @@ class AdvisoryLocksTest {
   private final AdvisoryLocks locks =
       new AdvisoryLocks(
           (lock, deadline) -> {
-            asked.add(lock.action());
+            asked.add(((SqlCommand.Lock) lock).action());
             if (failureOrNull != null) {
               throw SqlErrors.exception(failureOrNull, "as the test wants it");
             }
@@ -49,8 +49,8 @@ class AdvisoryLocksTest {
     AdvisoryLocks unlucky =
         new AdvisoryLocks(
             (lock, deadline) -> {
-              asked.add(lock.action());
-              if (lock.action() == Action.KEEP) {
+              asked.add(((SqlCommand.Lock) lock).action());
+              if (((SqlCommand.Lock) lock).action() == Action.KEEP) {
                 throw new IllegalStateException("as the test wants it");
               }
             },

@@ -2,10 +2,12 @@ package dev.lockstep.sql.jdbc;
 
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.jdbc.refused.Refusal;
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SqlRows;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.RowIdLifetime;
@@ -108,7 +110,9 @@ final class EngineMetaData implements InvocationHandler {
       case "isReadOnly":
         return connection.isReadOnly();
       case "supportsTransactionIsolationLevel":
-        return LockstepConnection.isIsolation((Integer) arguments[0]);
+        return LockstepConnection.isIsolation((Integer) arguments[0])
+            || (arguments[0].equals(Connection.TRANSACTION_SERIALIZABLE)
+                && session.client().has(Ability.COMMITTEE));
       case "supportsResultSetType":
         return LockstepConnection.isResultType((Integer) arguments[0]);
       case "supportsResultSetConcurrency":

@@ -4,6 +4,8 @@ import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.jdbc.refused.NoClientInfo;
 import dev.lockstep.sql.jdbc.refused.Refusal;
+import dev.lockstep.sql.message.Ability;
+import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
@@ -29,6 +31,8 @@ import java.util.concurrent.Executor;
 final class LockstepConnection implements MemoryLobs, NoClientInfo {
   /** A snapshot, which JDBC has no nearer name for. */
   static final int ISOLATION = TRANSACTION_REPEATABLE_READ;
+
+  private int isolation = ISOLATION;
 
   private final SqlSession session;
   private final ConnectionUrl url;
@@ -324,11 +328,25 @@ final class LockstepConnection implements MemoryLobs, NoClientInfo {
     };
   }
 
-  /** Takes what a snapshot is at least; a transaction works on a snapshot in any case. */
+  /** Without a committee, a transaction works on a snapshot in any case. */
   @Override
   public void setTransactionIsolation(int level) throws SQLException {
     checkOpen();
-    if (!isIsolation(level)) {
+    if (level == TRANSACTION_SERIALIZABLE
+            || (isIsolation(level) && level != TRANSACTION_REPEATABLE_READ)
+        ? session.client().has(Ability.COMMITTEE)
+        : isIsolation(level)) {
+      if (level != isolation && session.isInTransaction() && level == TRANSACTION_SERIALIZABLE) {
+        throw new SQLException(
+            "A transaction that has begun cannot become serializable; commit or roll back first.",
+            "25001");
+      }
+      session.setIsolation(
+          level == TRANSACTION_SERIALIZABLE
+              ? Isolation.SERIALIZABLE
+              : level == ISOLATION ? Isolation.SNAPSHOT : Isolation.READ_COMMITTED);
+      isolation = Math.max(level, TRANSACTION_READ_COMMITTED);
+    } else if (!isIsolation(level)) {
       throw Refusal.because(
           "Transactions work on snapshots (TRANSACTION_REPEATABLE_READ), which is not level "
               + level
@@ -339,7 +357,7 @@ final class LockstepConnection implements MemoryLobs, NoClientInfo {
   @Override
   public int getTransactionIsolation() throws SQLException {
     checkOpen();
-    return ISOLATION;
+    return isolation;
   }
 
   @Override

@@ -68,14 +68,13 @@ public sealed interface SessionMessage {
       implements SessionMessage {}
 
   /**
-   * To the master, under version 4 of the SQL rules: keep this transaction's rows for it, also when
-   * it moves to a newer snapshot.
+   * From a client of release 0.5, which asks the master to keep its rows. It is ignored.
    *
    * @param earlier its number on the last snapshot, or else its present one
    */
   record Reserve(long transaction, long earlier) implements SessionMessage {}
 
-  /** To the master: the transaction of a {@link Reserve} will not be committed. */
+  /** Ends a {@link Reserve}, and is ignored too. */
   record Release(long transaction) implements SessionMessage {}
 
   /** Its bytes. */

@@ -176,7 +176,10 @@ public sealed interface SqlCommand {
   record Lease(Action action, long transaction, int index, byte[] bytes) implements SqlCommand {
     /** What is done. */
     public enum Action {
-      /** Ends all transactions. If the holder's was open, the lease has its time and seed. */
+      /**
+       * Ends all transactions. If the holder's was open, the lease has its time and seed. Under
+       * {@link Ability#COMMITTEE} the bytes may give them.
+       */
       TAKE,
       /** Shows that the holder is alive. The answer is {@link SqlReply.Deferred} if others wait. */
       KEEP,
@@ -197,6 +200,68 @@ public sealed interface SqlCommand {
     public Lease(Action action, long transaction, int index) {
       this(action, transaction, index, new byte[0]);
     }
+  }
+
+  /**
+   * Switches the group from version 4 to version 5 of the SQL rules, or asks like {@link
+   * UpgradeTo3}.
+   *
+   * @param signatures by replica, over {@link SqlVoucher#upgradeTo5}
+   */
+  record UpgradeTo5(Map<Integer, byte[]> signatures) implements SqlCommand {
+    public UpgradeTo5 {
+      signatures = Map.copyOf(signatures);
+    }
+  }
+
+  /**
+   * Names a point of the order for a transaction, and changes no state. The answer is {@link
+   * SqlReply.Pinned}.
+   *
+   * @param attempt {@link #SNAPSHOT}, {@link #NOTHING}, or that of a request which begins here
+   */
+  record Pin(long transaction, int attempt) implements SqlCommand {
+    /** Each replica takes the transaction's snapshot here. */
+    public static final int SNAPSHOT = 0;
+
+    public static final int NOTHING = -1;
+  }
+
+  /**
+   * Commits the effects of a transaction. The answer is {@link SqlReply.Committed}, or a failure.
+   *
+   * @param tables all that it has used, if it is serializable
+   */
+  record Publish(Certificate certificate, List<String> tables) implements SqlCommand {
+    public Publish {
+      tables = List.copyOf(tables);
+    }
+  }
+
+  /** Asks for a committee without this replica. The answer is {@link SqlReply.Done}. */
+  record Replace(int replica) implements SqlCommand {}
+
+  /** Like its {@link Lock}, but others may hold the key in this way too. */
+  record SharedLock(Lock lock) implements SqlCommand {}
+
+  /** Whether it switches the group to its {@link #rulesVersion}. */
+  default boolean isUpgrade() {
+    return this instanceof Upgrade
+        || this instanceof UpgradeTo3
+        || this instanceof UpgradeTo4
+        || this instanceof UpgradeTo5;
+  }
+
+  /** The first version of the SQL rules under which replicas can decode it. */
+  default int rulesVersion() {
+    if (this instanceof UpgradeTo5
+        || this instanceof Pin
+        || this instanceof Publish
+        || this instanceof Replace
+        || this instanceof SharedLock) {
+      return 5;
+    }
+    return needsVersion4() ? 4 : needsVersion3() ? 3 : needsVersion2() ? 2 : 1;
   }
 
   /** Whether a replica that knows only versions 1 to 3 of the SQL rules cannot decode it. */
@@ -240,6 +305,17 @@ public sealed interface SqlCommand {
       writeSignatures(out.u8(35), upgrade.signatures);
     } else if (this instanceof UpgradeTo4 upgrade) {
       writeSignatures(out.u8(37).bytes(upgrade.locale), upgrade.signatures);
+    } else if (this instanceof UpgradeTo5 upgrade) {
+      writeSignatures(out.u8(40), upgrade.signatures);
+    } else if (this instanceof Pin pin) {
+      out.u8(41).i64(pin.transaction).i32(pin.attempt);
+    } else if (this instanceof Publish publish) {
+      publish.certificate.write(out.u8(42));
+      MessageCodec.writeList(out, publish.tables, ByteWriter::text);
+    } else if (this instanceof Replace replace) {
+      out.u8(43).i32(replace.replica);
+    } else if (this instanceof SharedLock shared) {
+      out.u8(44).u8(shared.lock.action.ordinal()).i64(shared.lock.key).i64(shared.lock.holder);
     } else if (this instanceof Renew renew) {
       out.u8(38)
           .i64(renew.earlier)
@@ -326,6 +402,13 @@ public sealed interface SqlCommand {
                   in.i64(),
                   in.i32(),
                   in.bytes(Integer.MAX_VALUE));
+          case 40 -> new UpgradeTo5(signatures(in));
+          case 41 -> new Pin(in.i64(), in.i32());
+          case 42 ->
+              new Publish(Certificate.read(in), MessageCodec.readList(in, 4, MessageCodec::name));
+          case 43 -> new Replace(in.i32());
+          case 44 ->
+              new SharedLock(new Lock(action(Lock.Action.values(), in.u8()), in.i64(), in.i64()));
           default -> throw ValueCodec.malformed("There is no command " + kind);
         };
     in.end();

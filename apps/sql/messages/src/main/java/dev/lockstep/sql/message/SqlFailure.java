@@ -45,12 +45,22 @@ public record SqlFailure(String sqlState, int vendorCode, String message) {
     return sqlState.equals("40001") && vendorCode == CONFLICT;
   }
 
-  /** Of a step that wants a row of another transaction's {@link SessionMessage.Reserve}. */
+  /**
+   * Of a step that wants a row of another transaction.
+   *
+   * @deprecated only replicas of release 0.5 answer this
+   */
+  @Deprecated
   public static SqlFailure reserved() {
     return new SqlFailure("40001", RESERVED, "another transaction holds the row; run it again");
   }
 
-  /** Whether it is {@link #reserved}. */
+  /**
+   * Whether it is {@link #reserved}.
+   *
+   * @deprecated only replicas of release 0.5 answer that
+   */
+  @Deprecated
   public boolean isReserved() {
     return sqlState.equals("40001") && vendorCode == RESERVED;
   }
@@ -70,6 +80,9 @@ public record SqlFailure(String sqlState, int vendorCode, String message) {
 
   /** The SQLState of a statement for which a replica has too little memory; others may have it. */
   public static final String OUT_OF_MEMORY = "53200";
+
+  /** The SQLState of a statement that only a {@linkplain Ability#COMMITTEE committee} can run. */
+  public static final String NEEDS_COMMITTEE = "0A005";
 
   /** Whether the transaction may come to the same if its steps are done again. */
   public boolean isEndedByGroup() {

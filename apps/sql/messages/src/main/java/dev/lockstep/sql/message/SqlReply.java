@@ -59,6 +59,9 @@ public sealed interface SqlReply {
   /** Digests of the database at this position are on their way. */
   record Verifying(long position) implements SqlReply {}
 
+  /** Where a {@link SqlCommand.Pin} was ordered. */
+  record Pinned(Standing standing) implements SqlReply {}
+
   /** It is done. */
   record Done() implements SqlReply {}
 
@@ -91,6 +94,8 @@ public sealed interface SqlReply {
           (to, entry) -> ValueCodec.write(to.text(entry.getKey()), entry.getValue()));
     } else if (this instanceof Verifying verifying) {
       out.u8(9).i64(verifying.position);
+    } else if (this instanceof Pinned pinned) {
+      pinned.standing.write(out.u8(12));
     } else if (this instanceof Broken broken) {
       out.u8(11).i32(broken.replica);
     } else {
@@ -124,6 +129,7 @@ public sealed interface SqlReply {
           case 9 -> new Verifying(in.i64());
           case 10 -> new Done();
           case 11 -> new Broken(in.i32());
+          case 12 -> new Pinned(Standing.read(in));
           default -> throw ValueCodec.malformed("There is no reply " + kind);
         };
     in.end();

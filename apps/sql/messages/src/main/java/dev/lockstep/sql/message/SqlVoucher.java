@@ -23,6 +23,9 @@ public final class SqlVoucher {
   /** The same for {@link #upgradeTo4}. The voucher's digest is that of the replica's locale. */
   public static final int UPGRADE_TO_4_ATTEMPT = Integer.MAX_VALUE - 2;
 
+  /** The same for {@link #upgradeTo5}. */
+  public static final int UPGRADE_TO_5_ATTEMPT = Integer.MAX_VALUE - 3;
+
   private SqlVoucher() {}
 
   /** What a replica signs to say that it can follow version 2 of the SQL rules. */
@@ -42,6 +45,11 @@ public final class SqlVoucher {
         .bytes(rules(cluster, 4))
         .bytes(locale)
         .toByteArray();
+  }
+
+  /** The same for version 5. */
+  public static byte[] upgradeTo5(byte[] cluster) {
+    return rules(cluster, 5);
   }
 
   private static byte[] rules(byte[] cluster, int version) {

@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** The rows that a commit carries in place of some of its steps. Service thread only. */
@@ -37,6 +38,10 @@ final class AgreedRows {
   /** Whether they are the rows whose digests the claims hold. */
   boolean areValid() {
     return changes.size() == written.size();
+  }
+
+  Stream<String> tables() {
+    return changes.values().stream().flatMap(each -> each.tables().stream());
   }
 
   boolean isEmpty() {

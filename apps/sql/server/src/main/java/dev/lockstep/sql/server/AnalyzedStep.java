@@ -9,6 +9,7 @@ import dev.lockstep.sql.server.determinism.StatementPolicy;
 import dev.lockstep.sql.server.determinism.Trait;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
 /** The statements of one step with their analyses, under versions 2 and 3 of the SQL rules. */
@@ -53,6 +54,20 @@ record AnalyzedStep(List<SqlStatement> statements, List<Analysis> analyses, bool
     return ids > IDS_MAX || (ids > 0 && worst != Analysis.Mode.DIRECT)
         ? Analysis.Mode.RECORDED
         : worst;
+  }
+
+  boolean setsConstraints() {
+    return analyses.size() == 1 && !onlyReads() && !writes() && !locks();
+  }
+
+  /** Whether all that it draws can be passed as parameters. */
+  boolean isCounted() {
+    return !has(Trait.SETS_SEQUENCE, Trait.READS_SEQUENCE, Trait.RECALLS)
+        && analyses.stream().allMatch(each -> each.traits().contains(Trait.COUNTED))
+        && analyses.stream()
+                .mapToInt(each -> Objects.requireNonNull(each.numbered()).ids().size())
+                .sum()
+            <= IDS_MAX;
   }
 
   /** Whether replicas must have executed it ahead of the order, with the same result. */

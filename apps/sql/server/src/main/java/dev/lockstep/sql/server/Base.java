@@ -2,6 +2,7 @@ package dev.lockstep.sql.server;
 
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Snapshot;
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.TableInfo;
 import java.io.BufferedOutputStream;
@@ -35,16 +36,11 @@ import org.slf4j.LoggerFactory;
 final class Base {
   private static final Logger LOG = LoggerFactory.getLogger(Base.class);
 
-  /** Under version 4 of the SQL rules: the state also has the locale and the lease. */
-  private static final int FORMAT_OF_VERSION_4 = 5;
-
-  /** Under version 3 of the SQL rules: a still longer state. */
-  private static final int FORMAT_OF_VERSION_3 = 4;
-
-  /** Under version 2 of the SQL rules: a longer state, and an outcome behind each command. */
-  private static final int FORMAT_OF_VERSION_2 = 3;
-
-  private static final int FORMAT = 2;
+  /**
+   * The format is one more than the version of the SQL rules. Each has a longer state than the one
+   * before, and from version 2 on each command has its outcome.
+   */
+  private static final int FORMAT_MAX = Ability.LATEST_VERSION + 1;
 
   /** Its state ends before the number of advisory locks. */
   private static final int FORMAT_WITHOUT_LOCKS = 1;
@@ -67,12 +63,10 @@ final class Base {
    */
   record Executed(Entry entry, long outcome, int skipped) {}
 
-  /** The start of a checkpoint. */
-  record Head(byte[] state, boolean version2, boolean version3, boolean version4) {
+  /** The start of a checkpoint, with its version of the SQL rules. */
+  record Head(byte[] state, int version) {
     int format() {
-      return version4
-          ? FORMAT_OF_VERSION_4
-          : version3 ? FORMAT_OF_VERSION_3 : version2 ? FORMAT_OF_VERSION_2 : FORMAT;
+      return version + 1;
     }
   }
 
@@ -157,7 +151,7 @@ final class Base {
         } catch (SQLException e) {
           throw new IOException("the database cannot be read: " + e.getMessage(), e);
         }
-        writeLog(out, entries, head.version2);
+        writeLog(out, entries, head.version >= 2);
         out.flush();
       }
 
@@ -292,12 +286,12 @@ final class Base {
   /** Where a state begins: the encoded common state, then the rows. */
   static Head readHead(DataInputStream in) throws IOException {
     int format = in.readInt();
-    if (format < FORMAT_WITHOUT_LOCKS || format > FORMAT_OF_VERSION_4) {
+    if (format < FORMAT_WITHOUT_LOCKS || format > FORMAT_MAX) {
       throw new IOException(
           "the state has the format "
               + format
               + ", but this release reads formats 1 to "
-              + FORMAT_OF_VERSION_4);
+              + FORMAT_MAX);
     }
     int length = in.readInt();
     if (length < 0 || length > 1 << 30) {
@@ -306,9 +300,7 @@ final class Base {
     byte[] state = in.readNBytes(length);
     return new Head(
         format == FORMAT_WITHOUT_LOCKS ? Arrays.copyOf(state, state.length + Integer.BYTES) : state,
-        format >= FORMAT_OF_VERSION_2,
-        format >= FORMAT_OF_VERSION_3,
-        format == FORMAT_OF_VERSION_4);
+        Math.max(1, format - 1));
   }
 
   static List<Executed> readLog(DataInputStream in, boolean version2) throws IOException {

@@ -1,8 +1,10 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.server.engine.Engine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** Holds the current {@link Base}, and decides when to begin the next. Service thread only. */
@@ -40,9 +42,16 @@ final class Bases {
   }
 
   private static Base of(Database database, ReplicatedState state) {
+    if (database.has(Ability.COMMITTEE)) {
+      database
+          .history()
+          .condense(
+              database.tables().stream()
+                  .map(table -> database.workspaces().root(table.qualified()))
+                  .collect(Collectors.toSet()));
+    }
     return new Base(
-        new Base.Head(
-            state.encode(), database.isVersion2(), database.isVersion3(), database.isVersion4()),
+        new Base.Head(state.encode(), state.rulesVersion()),
         database.begin("", Engine.Patience.SHORT),
         database.tables());
   }
@@ -76,7 +85,7 @@ final class Bases {
     if (state.grantOrNull() != null) {
       return;
     }
-    long rows = database.isVersion3() ? current.rows() : 0;
+    long rows = database.has(Ability.BOUNDED_BASES) ? current.rows() : 0;
     if (!draining && (current.logBytes() > settings.baseBytesMax() || rows > ROWS_MAX)) {
       draining = true;
       drainUntilMicros = nowMicros + settings.drainMicros();

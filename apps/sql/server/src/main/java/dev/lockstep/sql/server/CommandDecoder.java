@@ -23,12 +23,8 @@ final class CommandDecoder {
   SqlCommand decode(byte[] bytes, long instance, ReplicatedState state, Members members)
       throws RefusedException {
     SqlCommand command = SqlCommand.decode(bytes);
-    int version =
-        state.version4OrNull != null
-            ? 4
-            : state.version3OrNull != null ? 3 : state.version2OrNull != null ? 2 : 1;
-    int needed =
-        command.needsVersion4() ? 4 : command.needsVersion3() ? 3 : command.needsVersion2() ? 2 : 1;
+    int version = state.rulesVersion();
+    int needed = command.rulesVersion();
     if (needed > version
         && !(needed == version + 1
             && verification.allowsUpgrade(

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
@@ -10,7 +11,11 @@ import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,7 +83,7 @@ final class Commit {
     this.database = database;
     this.speculation = speculation;
     this.transaction = transaction;
-    this.vouched = vouched && database.isVersion2();
+    this.vouched = vouched && database.has(Ability.RECORDED_ROWS);
     this.overtaken = overtaken;
     claims = command.claims();
     agreed = new AgreedRows(database, command);
@@ -95,10 +100,37 @@ final class Commit {
     return carryOut();
   }
 
+  /**
+   * A certificate's rows were updated on some replicas, and removed and inserted on others. Their
+   * engines may find other faults in a transaction that began before, or one in a step that is
+   * undone. So all such faults are conflicts.
+   */
   Verdict carryOut() {
+    if (!database.has(Ability.COMMITTEE)
+        || !database.history().hasPublishedSince(transaction.beginning().version())) {
+      return verdict();
+    }
+    if (IntStream.range(0, claims.size()).anyMatch(i -> Weights.isUndone(claims, i))) {
+      transaction.rollback();
+      return Verdict.CONFLICT;
+    }
+    Verdict verdict = verdict();
+    return verdict.failureOrNull() == null ? verdict : Verdict.CONFLICT;
+  }
+
+  private Verdict verdict() {
     if (!agreed.areValid()) {
       transaction.rollback();
       return Verdict.FALSE;
+    }
+    if (database.has(Ability.COMMITTEE)) {
+      Set<String> tables =
+          agreed
+              .tables()
+              .map(database.workspaces()::root)
+              .collect(Collectors.toCollection(HashSet::new));
+      transaction.locks().forEach(lock -> tables.add(lock.table()));
+      speculation.workspaces().overlaps().open(tables);
     }
     TransactionRun run = transaction.continuedOrNull(claims);
     if (run == null && rehearses) {
@@ -146,7 +178,7 @@ final class Commit {
     try {
       run.transaction().commit();
       effect = Effect.of(run.runner());
-      if (database.isVersion2()) {
+      if (database.has(Ability.RECORDED_ROWS)) {
         database.sequences().set(run.runner().ownSequences());
       }
       return run.hasChanged() ? Verdict.CHANGED : Verdict.UNCHANGED;

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.message.SqlParameter;
@@ -7,7 +8,6 @@ import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.determinism.Analyzer;
 import dev.lockstep.sql.server.determinism.Definitions;
 import dev.lockstep.sql.server.determinism.Plan;
-import dev.lockstep.sql.server.determinism.Planner;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.StatementPolicy;
@@ -17,8 +17,10 @@ import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.EngineTransaction;
+import dev.lockstep.sql.server.engine.PostgresWorkspaces;
 import dev.lockstep.sql.server.engine.Resolution;
 import dev.lockstep.sql.server.engine.TableInfo;
+import dev.lockstep.sql.server.version1.Planner;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
@@ -36,11 +38,10 @@ final class Database implements Analyzer.Source {
   private volatile Analyzer analyzer;
   private volatile ReplicatedState state;
 
-  private volatile boolean version3;
-  private volatile boolean version4;
+  private volatile int rulesVersion = 1;
   private volatile DatabaseLocale locale = DatabaseLocale.C;
   private final LockHistory locks = new LockHistory();
-  private final Reservations reservations = new Reservations();
+  private final RecentNotifications notifications = new RecentNotifications();
 
   /** Held while a statement uses the engine's sequences. */
   private final ReentrantLock sequenceLock = new ReentrantLock(true);
@@ -67,7 +68,7 @@ final class Database implements Analyzer.Source {
       analyzer =
           sequences == null
               ? null
-              : new Analyzer(engine.dialect(), engine.controlOrNull(), tables, this, version3);
+              : new Analyzer(engine.dialect(), engine.controlOrNull(), tables, this, rulesVersion);
     } catch (SQLException e) {
       throw new DatabaseBroken("the tables cannot be listed", e);
     }
@@ -81,39 +82,37 @@ final class Database implements Analyzer.Source {
     state = replicated;
     engine.controlOrNull().install(earlier);
     sequences = positions;
+    rulesVersion = 2;
     refresh();
-  }
-
-  boolean isVersion2() {
-    return sequences != null;
   }
 
   /** Follows version 3 from now on, after version 2. No transaction is open. */
   void followVersion3() throws SQLException {
     engine.controlOrNull().installVersion3();
-    version3 = true;
+    rulesVersion = 3;
     refresh();
-  }
-
-  /** Version 3 includes version 2, so {@link #isVersion2} is true as well. */
-  boolean isVersion3() {
-    return version3;
   }
 
   /** Follows version 4 from now on, after version 3. No transaction is open. */
   void followVersion4() throws SQLException {
     engine.controlOrNull().installVersion4();
-    version4 = true;
+    rulesVersion = 4;
     refresh();
   }
 
-  boolean isVersion4() {
-    return version4;
+  /** Follows version 5 from now on, after version 4. No transaction is open. */
+  void followVersion5() throws SQLException {
+    engine.controlOrNull().installVersion5();
+    rulesVersion = 5;
+    refresh();
   }
 
-  /** Whether it has leases and {@link SessionScope}s. */
-  boolean isPostgresUnderVersion4() {
-    return version4 && engine.controlOrNull().isVersion4();
+  boolean has(Ability ability) {
+    return ability.isIn(rulesVersion, engine.dialect() == Dialect.POSTGRESQL);
+  }
+
+  int rulesVersion() {
+    return rulesVersion;
   }
 
   DatabaseLocale locale() {
@@ -136,8 +135,17 @@ final class Database implements Analyzer.Source {
     return locks;
   }
 
-  Reservations reservations() {
-    return reservations;
+  RecentNotifications notifications() {
+    return notifications;
+  }
+
+  /** Only with {@link Ability#COMMITTEE}, as is the next. */
+  CommitHistory history() {
+    return state.version5OrNull.history;
+  }
+
+  PostgresWorkspaces workspaces() {
+    return engine.controlOrNull().workspaces();
   }
 
   /** Only under version 2, as are the next two. */
@@ -160,7 +168,13 @@ final class Database implements Analyzer.Source {
 
   /** The text of a failure, for a reply. Under version 1 it stays as older releases have it. */
   String messageOf(SQLException failure) {
-    return isVersion2() ? OriginalNames.message(failure) : String.valueOf(failure.getMessage());
+    return has(Ability.RECORDED_ROWS)
+        ? OriginalNames.message(failure)
+        : String.valueOf(failure.getMessage());
+  }
+
+  Planner planner() {
+    return planner;
   }
 
   /** By version 1 of the SQL rules. */
@@ -175,8 +189,7 @@ final class Database implements Analyzer.Source {
    * @throws RefusedSql for what no client could have defined
    */
   void defineAnew(List<ReplicatedState.Definition> definitions) throws SQLException, RefusedSql {
-    version3 = false;
-    version4 = false;
+    rulesVersion = 1;
     sequences = null;
     engine.clear();
     for (ReplicatedState.Definition each : definitions) {
@@ -208,7 +221,7 @@ final class Database implements Analyzer.Source {
   boolean hasSchema(String schema) {
     try {
       return SessionScope.isOne(schema)
-          ? isPostgresUnderVersion4() && SessionScope.parse(schema).text().equals(schema)
+          ? has(Ability.SESSION_SCOPES) && SessionScope.parse(schema).text().equals(schema)
           : schema.isEmpty() || schemas.contains(schema);
     } catch (IllegalArgumentException e) {
       return false;

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.server.determinism.Analysis;
@@ -17,7 +18,7 @@ final class Descriptions {
   static SqlDescription of(
       Database database, EngineTransaction transaction, String schema, String sql)
       throws SQLException, RefusedSql {
-    if (database.isVersion2()) {
+    if (database.has(Ability.RECORDED_ROWS)) {
       Analysis analysis = database.analyzer().analyze(schema, sql);
       Map<String, String> settings = SessionScope.settingsOf(schema);
       if (!settings.isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.Endorsement;
 import dev.lockstep.sql.server.engine.RowLock;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -9,12 +10,13 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param checksum of the rows that it wrote
  * @param rows about how many those are
+ * @param tenure see {@link Certificate#tenure}
  */
 @NullMarked
-record Effect(long checksum, long rows, Set<RowLock> locks) {
-  static final Effect NONE = new Effect(0, 0, Set.of());
+record Effect(long checksum, long rows, Set<RowLock> locks, long tenure) {
+  static final Effect NONE = new Effect(0, 0, Set.of(), Endorsement.NO_TENURE);
 
   static Effect of(StepRunner runner) {
-    return new Effect(runner.checksum(), runner.rows(), runner.locks());
+    return new Effect(runner.checksum(), runner.rows(), runner.locks(), Endorsement.NO_TENURE);
   }
 }

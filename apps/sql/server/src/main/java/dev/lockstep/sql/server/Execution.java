@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.Ordering;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlParameter;
@@ -95,7 +96,7 @@ final class Execution {
     if (!settings.isEmpty()) {
       transaction.control().useSettings(settings);
     }
-    if (database.isPostgresUnderVersion4() && step.has(Trait.CODE)) {
+    if (database.has(Ability.SESSION_SCOPES) && step.has(Trait.CODE)) {
       transaction.control().planFunctionsFor(comment);
     }
   }
@@ -117,8 +118,44 @@ final class Execution {
     return left(oneByOne(i -> execute(i, step.analyses().get(i).plain(), List.of())));
   }
 
-  /** Executes the statements with the values that were drawn for all of them. */
-  StepResult numbered(List<Long> ids) throws SQLException, RefusedSql {
+  /**
+   * Executes the statements in a workspace, which has their settings. Any failure is thrown as the
+   * engine has it.
+   *
+   * @param ids the values that were drawn for all of them; null if they use the engine's sequences
+   * @param results gets one for each that is done
+   */
+  void reported(@Nullable List<Long> ids, List<StepResult> results)
+      throws SQLException, RefusedSql {
+    if (step.has(Trait.CODE)) {
+      transaction.control().planFunctionsFor(comment);
+    }
+    List<List<Long>> split = ids == null ? List.of() : split(ids);
+    int keys = 0;
+    for (int i = 0; i < step.statements().size(); i++) {
+      Analysis analysis = step.analyses().get(i);
+      StepResult.Done done =
+          ids == null
+              ? execute(i, analysis.plain(), List.of())
+              : execute(i, Objects.requireNonNull(analysis.numbered()), split.get(i));
+      keys = checkBatch(done, keys);
+      results.add(done);
+      locks.addAll(analysis.locking().tables());
+    }
+  }
+
+  /** Returns how many rows of generated keys there are with this result. */
+  private int checkBatch(StepResult.Done done, int earlier) throws RefusedSql {
+    int keys =
+        earlier
+            + (done.result().keysOrNull() == null ? 0 : done.result().keysOrNull().rows().size());
+    if (step.batch() && (done.result().isQuery() || keys > BATCH_KEYS_MAX)) {
+      throw Refusals.of("54000", "a batch returns no rows, and not so many generated keys");
+    }
+    return keys;
+  }
+
+  private List<List<Long>> split(List<Long> ids) {
     List<List<Long>> split = new ArrayList<>();
     int used = 0;
     for (Analysis analysis : step.analyses()) {
@@ -126,6 +163,12 @@ final class Execution {
       split.add(ids.subList(used, used + count));
       used += count;
     }
+    return split;
+  }
+
+  /** Executes the statements with the values that were drawn for all of them. */
+  StepResult numbered(List<Long> ids) throws SQLException, RefusedSql {
+    List<List<Long>> split = split(ids);
     enter();
     StepResult together = step.batch() && !split.isEmpty() ? together(split) : null;
     return left(together != null ? together : oneByOne(i -> numbered(i, split.get(i))));
@@ -142,10 +185,7 @@ final class Execution {
     for (int i = 0; i < step.statements().size(); i++) {
       try {
         StepResult.Done done = executor.execute(i);
-        keys += done.result().keysOrNull() == null ? 0 : done.result().keysOrNull().rows().size();
-        if (step.batch() && (done.result().isQuery() || keys > BATCH_KEYS_MAX)) {
-          throw Refusals.of("54000", "a batch returns no rows, and not so many generated keys");
-        }
+        keys = checkBatch(done, keys);
         results.add(done);
         locks.addAll(step.analyses().get(i).locking().tables());
       } catch (RefusedSql e) {

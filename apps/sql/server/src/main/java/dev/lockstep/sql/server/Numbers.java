@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Hands out the values of sequences and identity columns. Service thread only. */
 @NullMarked
-interface Numbers {
+public interface Numbers {
   /** The answer to a client that wants values for itself. */
   SqlReply reserve(SqlCommand.Reserve reserve);
 

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,8 +46,13 @@ final class OpenTransactions {
         && ofClient < settings.transactionsPerClientMax()) {
       return null;
     }
-    return SqlReply.Failed.of(
+    return new SqlReply.Failed(tooMany(settings));
+  }
+
+  static SqlFailure tooMany(SqlSettings settings) {
+    return new SqlFailure(
         "53300",
+        0,
         "too many transactions are open: at most "
             + settings.transactionsMax()
             + ", and "

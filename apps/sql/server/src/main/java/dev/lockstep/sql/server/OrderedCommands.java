@@ -3,6 +3,8 @@ package dev.lockstep.sql.server;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.message.Ability;
+import dev.lockstep.sql.message.Endorsement;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlCommand.Lease;
 import dev.lockstep.sql.message.SqlReply;
@@ -10,10 +12,12 @@ import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -27,6 +31,9 @@ import org.slf4j.LoggerFactory;
 final class OrderedCommands {
   private static final Logger LOG = LoggerFactory.getLogger(SqlService.class);
 
+  private static final SqlReply NO_PART_OF_LEASE =
+      SqlReply.Failed.of("08P01", "this command cannot be part of a lease");
+
   /** What only a running replica does. */
   interface Host {
     /** Digests the database for a client. */
@@ -37,6 +44,9 @@ final class OrderedCommands {
     /** A command was executed for the first time. */
     void onExecuted(Base.Executed command);
   }
+
+  /** A time that a client has from the replicas' clocks may be ahead of the group's. */
+  private static final long AHEAD_MICROS_MAX = 60_000_000;
 
   private final int self;
   private final int replicas;
@@ -51,6 +61,7 @@ final class OrderedCommands {
   private final Bases bases;
   private ReplicatedState state = new ReplicatedState();
   private @Nullable SchemaLease lease;
+  private long nowMicros;
 
   OrderedCommands(
       int self,
@@ -87,18 +98,45 @@ final class OrderedCommands {
    * @param earlier the command, with its outcome if a checkpoint holds one
    */
   SqlReply order(Base.Executed earlier, Members members, boolean replaying) {
+    try {
+      return carryOut(earlier, members, replaying);
+    } finally {
+      nowMicros = earlier.entry().context().timestampMicros();
+      resume();
+    }
+  }
+
+  /** Lets committees' statements go on, on the state as it is now. */
+  private void resume() {
+    speculation
+        .workspaces()
+        .resume(
+            database.has(Ability.COMMITTEE) && state.version5OrNull != null
+                ? mastership().standing(nowMicros)
+                : null,
+            lease);
+  }
+
+  private SqlReply carryOut(Base.Executed earlier, Members members, boolean replaying) {
     Base.Entry entry = earlier.entry();
     Outcomes.Name name = Outcomes.Name.of(state.commands + 1, entry);
     long now = entry.context().timestampMicros();
     try {
       SqlCommand command =
           decoder.decode(entry.command(), entry.context().instance(), state, members);
-      boolean follows = database.isVersion3() && !members.equals(state.membersOrNull());
+      boolean follows =
+          database.has(Ability.CHANGING_MEMBERS) && !members.equals(state.membersOrNull());
       if (lease != null && SchemaLease.holdsBack(command)) {
         if (!lease.noticesWaiter(now)) {
           return SchemaLease.refusal(command);
         }
         follows = false; // without the lease it might be a question, which no log holds
+      } else if (command instanceof SqlCommand.Pin pin && database.has(Ability.COMMITTEE)) {
+        return transactions()
+            .pin(
+                new TransactionKey(entry.context().client(), pin.transaction()),
+                pin.attempt(),
+                now);
       } else if (questions.isQuestion(command)) {
         return questions.answer(command, entry.context().client(), state);
       }
@@ -111,6 +149,7 @@ final class OrderedCommands {
       state.commands++;
       boolean changes =
           command instanceof SqlCommand.Commit
+              || command instanceof SqlCommand.Publish
               || command instanceof SqlCommand.ExecuteNow
               || command instanceof Lease;
       boolean remembered = changes && !replaying && speculation.isVerified();
@@ -152,6 +191,8 @@ final class OrderedCommands {
   private SqlReply skip(SqlCommand command, Base.Entry entry) {
     if (command instanceof SqlCommand.Commit commit) {
       open.abandon(new TransactionKey(entry.context().client(), commit.transaction()));
+    } else if (command instanceof SqlCommand.Publish) {
+      speculation.workspaces().giveWay();
     } else if (command instanceof Lease) {
       endLease(Lease.Action.ROLL_BACK, entry.context().timestampMicros());
     }
@@ -163,7 +204,7 @@ final class OrderedCommands {
   }
 
   private Transactions transactions() {
-    return new Transactions(speculation, verification, open, bases, state, mastership());
+    return new Transactions(speculation, verification, open, bases, state, mastership(), lease);
   }
 
   private SqlReply execute(
@@ -184,7 +225,7 @@ final class OrderedCommands {
       return new SqlReply.Failed(SpeculativeTransaction.ENDED.failure());
     } else if (command instanceof Lease use) {
       return use.action() == Lease.Action.TAKE
-          ? grant(new TransactionKey(client, use.transaction()), circumstances)
+          ? grant(new TransactionKey(client, use.transaction()), circumstances, use.bytes())
           : useLease(transactions, use, entry.context());
     } else if (command instanceof SqlCommand.Renew renew) {
       return transactions.renew(renew, entry.context(), circumstances);
@@ -194,6 +235,11 @@ final class OrderedCommands {
       return upgrade(3, changes -> changes.upgradeTo3(members));
     } else if (command instanceof SqlCommand.UpgradeTo4 upgrade) {
       return upgrade(4, changes -> changes.upgradeTo4(upgrade.locale()));
+    } else if (command instanceof SqlCommand.UpgradeTo5) {
+      return upgrade(5, SchemaChanges::upgradeTo5);
+    } else if (command instanceof SqlCommand.SharedLock shared) {
+      return state.locks.executeShared(
+          client, shared.lock(), now, key -> database.locks().release(key, state.version));
     } else if (command instanceof SqlCommand.Lock lock) {
       return state.locks.execute(
           client, lock, now, key -> database.locks().release(key, state.version));
@@ -221,7 +267,17 @@ final class OrderedCommands {
       MessageContext context,
       Plan.Circumstances circumstances) {
     UUID client = context.client();
-    if (command instanceof SqlCommand.Begin begin) {
+    if (command.rulesVersion() >= 5 && !database.has(Ability.COMMITTEE)) {
+      return NO_PART_OF_LEASE;
+    } else if (command instanceof SqlCommand.Publish publish) {
+      return transactions.publish(publish, context);
+    } else if (command instanceof SqlCommand.Pin pin) {
+      return transactions.pin(
+          new TransactionKey(client, pin.transaction()), pin.attempt(), context.timestampMicros());
+    } else if (command instanceof SqlCommand.Replace replace) {
+      mastership().replace(replace.replica(), client, context.timestampMicros());
+      return new SqlReply.Done();
+    } else if (command instanceof SqlCommand.Begin begin) {
       return transactions.begin(
           new TransactionKey(client, begin.transaction()),
           begin.schema(),
@@ -246,18 +302,28 @@ final class OrderedCommands {
       }
       return new SqlReply.Master(mastership().master(), state.epoch);
     }
-    return SqlReply.Failed.of("08P01", "this command cannot be part of a lease");
+    return NO_PART_OF_LEASE;
   }
 
-  private SqlReply grant(TransactionKey holder, Plan.Circumstances present) {
-    if (!database.isPostgresUnderVersion4()) {
+  /**
+   * @param wanted the time and the seed that the holder asks for, or nothing
+   */
+  private SqlReply grant(TransactionKey holder, Plan.Circumstances present, byte[] wanted) {
+    if (!database.has(Ability.SCHEMA_LEASE)) {
       return SqlReply.Failed.of("0A000", "only PostgreSQL changes its schema in transactions");
     } else if (SchemaLease.isPausedAt(
         present.timestampMicros(), state.version4OrNull.nextGrantMicros)) {
       return new SqlReply.Deferred();
     }
-    state.version4OrNull.grant =
-        new Version4State.Grant(holder, transactions().takeOver(holder, present));
+    Plan.Circumstances circumstances = transactions().takeOver(holder, present);
+    if (database.has(Ability.COMMITTEE) && wanted.length == 2 * Long.BYTES) {
+      ByteBuffer given = ByteBuffer.wrap(wanted);
+      circumstances =
+          new Plan.Circumstances(
+              Math.max(0, Math.min(given.getLong(), present.timestampMicros() + AHEAD_MICROS_MAX)),
+              given.getLong());
+    }
+    state.version4OrNull.grant = new Version4State.Grant(holder, circumstances);
     state.version4OrNull.interruptions.returnDrawn(holder, database.sequences());
     transactions().endAll();
     bases.begin(state);
@@ -301,6 +367,8 @@ final class OrderedCommands {
       SqlCommand command = SqlCommand.decode(bytes);
       if (command instanceof SqlCommand.Begin
           || command instanceof SqlCommand.BeginRead
+          || command instanceof SqlCommand.Pin
+          || command instanceof SqlCommand.Publish
           || command instanceof SqlCommand.ExecuteNow) {
         transactions.endOpen(); // they share one connection
       }
@@ -318,6 +386,12 @@ final class OrderedCommands {
     transactions().endOpen();
     lease = null;
     SqlReply reply = ending.end(action, now);
+    if (database.has(Ability.COMMITTEE)) {
+      // Its statements may have been endorsed under definitions that are undone now.
+      database.history().add(Set.of(), ++state.version, Endorsement.NO_TENURE);
+      database.history().addDefinition(Set.of(), state.version);
+      transactions().send(ending.notifications());
+    }
     bases.renew(state);
     return reply;
   }
@@ -347,6 +421,7 @@ final class OrderedCommands {
         database.locks().begin(state.version);
         replay(base.copyAndRewind(folder.get()), state.membersOrNull());
         speculation.disownAll();
+        resume();
       } catch (IOException | RefusedException | SQLException e) {
         throw new DatabaseBroken("the rows cannot be copied for a checkpoint", e);
       }
@@ -364,7 +439,7 @@ final class OrderedCommands {
       Dump.load(database.engine(), database.tables(), in);
       bases.begin(state);
       replay(
-          Base.readLog(in, database.isVersion2()),
+          Base.readLog(in, database.has(Ability.RECORDED_ROWS)),
           Objects.requireNonNullElse(state.membersOrNull(), members));
     } catch (RefusedException | RefusedSql | SQLException | IllegalArgumentException e) {
       throw new IOException("the state cannot be taken up: " + e.getMessage(), e);
@@ -374,6 +449,7 @@ final class OrderedCommands {
     if (in.read() >= 0) {
       throw new IOException("something follows the state");
     }
+    resume();
   }
 
   private void replay(List<Base.Executed> log, Members members) {

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
@@ -33,16 +34,14 @@ final class Questions {
     return command instanceof SqlCommand.BeginRead
         || command instanceof SqlCommand.Properties
         || command instanceof SqlCommand.Rules
-        || (command instanceof SqlCommand.Upgrade && database.isVersion2())
-        || (command instanceof SqlCommand.UpgradeTo3 && database.isVersion3())
-        || (command instanceof SqlCommand.UpgradeTo4 && database.isVersion4())
+        || (command.isUpgrade() && command.rulesVersion() <= database.rulesVersion())
         || command instanceof SqlCommand.CheckLock;
   }
 
   SqlReply answer(SqlCommand command, UUID client, ReplicatedState state) {
     if (command instanceof SqlCommand.BeginRead begin) {
       Plan.Circumstances circumstances =
-          database.isVersion2()
+          database.has(Ability.RECORDED_ROWS)
               ? new Plan.Circumstances(state.version2OrNull.changedMicros, begin.transaction())
               : new Plan.Circumstances(0, 0);
       return state.grantOrNull() != null
@@ -62,7 +61,7 @@ final class Questions {
     } else if (command instanceof SqlCommand.Properties) {
       try {
         Map<String, Object> properties = new HashMap<>(database.engine().properties());
-        if (database.isPostgresUnderVersion4() && state.version4OrNull.wasNew) {
+        if (database.has(Ability.SESSION_SCOPES) && state.version4OrNull.wasNew) {
           properties.put(SqlReply.PropertiesAre.POSTGRES_DEFAULTS, true);
         }
         return new SqlReply.PropertiesAre(properties);

@@ -5,6 +5,7 @@ import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.engine.Dialect;
+import dev.lockstep.sql.server.version1.Counters.Counter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -15,8 +16,6 @@ import java.util.stream.Stream;
 
 /** What all replicas know in common beside their databases. Service thread only. */
 final class ReplicatedState {
-  /** A counter of a sequence or an identity column. */
-  record Counter(long base, long increment, long next) {}
 
   /** How often a client was believed that it suspects the master, and when last. */
   record Suspicions(int count, long lastMicros) {}
@@ -47,12 +46,22 @@ final class ReplicatedState {
   /** The same for version 4. */
   Version4State version4OrNull;
 
+  /** The same for version 5. */
+  Version5State version5OrNull;
+
   /** Definitions in their order, each with its schema. */
   private final List<Definition> definitions = new ArrayList<>();
 
   private long definitionCharacters;
 
   record Definition(String schema, String sql) {}
+
+  /** The version of the SQL rules that the group follows. */
+  int rulesVersion() {
+    return version5OrNull != null
+        ? 5
+        : version4OrNull != null ? 4 : version3OrNull != null ? 3 : version2OrNull != null ? 2 : 1;
+  }
 
   /** Whether one more definition can be remembered. */
   boolean hasRoomFor(String schema, String sql) {
@@ -120,7 +129,7 @@ final class ReplicatedState {
     out.i64(version).i64(commands).i64(epoch).i32(counters.size());
     counters.forEach(
         (source, counter) ->
-            out.text(source).i64(counter.base).i64(counter.increment).i64(counter.next));
+            out.text(source).i64(counter.base()).i64(counter.increment()).i64(counter.next()));
     out.i32(suspicions.size());
     suspicions.forEach(
         (client, of) ->
@@ -139,6 +148,10 @@ final class ReplicatedState {
     }
     if (version4OrNull != null) {
       version4OrNull.write(out);
+    }
+    if (version5OrNull != null) {
+      version5OrNull.write(out);
+      locks.writeShared(out);
     }
     return out.toByteArray();
   }
@@ -159,17 +172,21 @@ final class ReplicatedState {
       state.define(in.string(TEXT_MAX), in.string(TEXT_MAX));
     }
     state.locks.read(in);
-    if (head.version2()) {
+    if (head.version() >= 2) {
       state.version2OrNull = new Version2State(dialect);
       state.version2OrNull.read(in);
     }
-    if (head.version3()) {
+    if (head.version() >= 3) {
       state.version3OrNull = Version3State.read(in);
     }
-    if (head.version4()) {
+    if (head.version() >= 4) {
       state.version4OrNull = Version4State.read(in);
       state.version4OrNull.definitions.forEach(
           each -> state.definitionCharacters += each.characters());
+    }
+    if (head.version() >= 5) {
+      state.version5OrNull = Version5State.read(in);
+      state.locks.readShared(in);
     }
     in.end();
     return state;

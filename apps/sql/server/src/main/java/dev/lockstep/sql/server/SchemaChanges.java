@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.determinism.DefinitionRules;
 import dev.lockstep.sql.server.determinism.Definitions;
@@ -13,6 +14,7 @@ import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.SequenceState;
+import dev.lockstep.sql.server.version1.Counters;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +50,7 @@ final class SchemaChanges {
   @Nullable Prepared prepare(String schema, String sql, Plan.Circumstances circumstances)
       throws RefusedSql {
     Plan plan =
-        database.isVersion2()
+        database.has(Ability.RECORDED_ROWS)
             ? database.analyzer().analyze(schema, sql).plain()
             : database.plan(schema, sql);
     if (plan.kind() != StatementPolicy.Kind.DEFINE) {
@@ -60,7 +62,7 @@ final class SchemaChanges {
           "54000",
           "the group remembers all definitions, and there were too many; move to a new cluster");
     }
-    if (database.isVersion2()) {
+    if (database.has(Ability.RECORDED_ROWS)) {
       DefinitionRules.Definition definition = database.analyzer().definitions().plan(schema, text);
       for (DefinitionRules.Obstacle obstacle : definition.obstacles()) {
         refuseIfMet(obstacle);
@@ -128,10 +130,10 @@ final class SchemaChanges {
     state.define(schema, original);
     state.version2OrNull.definitions.add(
         new Version2State.EngineDefinition(stored.equals(original) ? "" : stored, before));
-    if (database.isVersion3()) {
+    if (database.has(Ability.PROVED_STATEMENTS)) {
       state.version3OrNull.definitions.add(circumstances);
     }
-    if (database.isPostgresUnderVersion4()) {
+    if (database.has(Ability.SCHEMA_LEASE)) {
       state.note(Footprint.between(objects, objects()));
       // A lease may still return to a savepoint, so it forgets at its commit.
       if (state.grantOrNull() == null) {
@@ -142,7 +144,7 @@ final class SchemaChanges {
 
   private Map<String, String> objects() {
     try {
-      return database.isPostgresUnderVersion4() ? control().objects() : Map.of();
+      return database.has(Ability.SCHEMA_LEASE) ? control().objects() : Map.of();
     } catch (SQLException e) {
       throw new DatabaseBroken("the schema cannot be read", e);
     }
@@ -151,8 +153,8 @@ final class SchemaChanges {
   /** After {@link Prepared#make}, whether it has failed or not. */
   void settle() {
     database.refresh();
-    if (!database.isVersion2()) {
-      new Counters(database, state.counters).forgetChanged();
+    if (!database.has(Ability.RECORDED_ROWS)) {
+      new Counters(database.engine(), state.counters).forgetChanged();
     }
   }
 
@@ -193,6 +195,16 @@ final class SchemaChanges {
     }
   }
 
+  /** Switches the group from version 4 to version 5. */
+  void upgradeTo5() {
+    state.version5OrNull = new Version5State();
+    try {
+      database.followVersion5();
+    } catch (SQLException e) {
+      throw new DatabaseBroken("the database cannot follow version 5 of the SQL rules", e);
+    }
+  }
+
   private void followVersion2(Version2State version2) throws SQLException, RefusedSql {
     List<EngineControl.Change> earlier =
         state.definitions().stream()
@@ -208,7 +220,7 @@ final class SchemaChanges {
 
   /** Version 1 may have two counters for one sequence; the one that is further ahead counts. */
   private void carryOver(
-      String source, ReplicatedState.Counter counter, Map<String, SequenceState> positions) {
+      String source, Counters.Counter counter, Map<String, SequenceState> positions) {
     IdSource id = IdSource.parseOrNull(source);
     String name = DatabaseSchema.name(id.schema(), id.name());
     String sequence =
@@ -247,6 +259,9 @@ final class SchemaChanges {
         state.version4OrNull.requireLocale(database.locale());
         control().installVersion4();
       }
+      if (state.version5OrNull != null) {
+        control().installVersion5();
+      }
       for (int i = older; i < all.size(); i++) {
         Version2State.EngineDefinition each = version2.definitions.get(i - older);
         String sql = each.sql().isEmpty() ? all.get(i).sql() : each.sql();
@@ -276,6 +291,9 @@ final class SchemaChanges {
       }
       if (state.version4OrNull != null) {
         database.followVersion4();
+      }
+      if (state.version5OrNull != null) {
+        database.followVersion5();
       }
     }
   }

@@ -1,5 +1,7 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.Drawn;
+import dev.lockstep.sql.message.Notification;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
@@ -45,7 +47,7 @@ final class SchemaLease {
   private static final long TURN_MICROS_MAX = 30_000_000;
   private static final int SAVEPOINTS_MAX = 1000;
 
-  private record Mark(int definitions, Sequences sequences, long version) {}
+  private record Mark(int definitions, Sequences sequences, long version, int notifications) {}
 
   private final Database database;
   private final ReplicatedState state;
@@ -55,6 +57,8 @@ final class SchemaLease {
   /** Its beginning, and then its savepoints. */
   private final List<Mark> marks = new ArrayList<>();
 
+  private final List<Notification> notifications = new ArrayList<>();
+  private final List<Runnable> atCommit = new ArrayList<>();
   private ByteArrayOutputStream parts = new ByteArrayOutputStream();
   private long firstWaitMicros;
   private long lastWaitMicros;
@@ -74,7 +78,25 @@ final class SchemaLease {
   }
 
   private Mark mark() {
-    return new Mark(state.definitions().size(), database.sequences().copy(), state.version);
+    return new Mark(
+        state.definitions().size(),
+        database.sequences().copy(),
+        state.version,
+        notifications.size());
+  }
+
+  /** Those that it sends when it is committed. May be changed. */
+  List<Notification> notifications() {
+    return notifications;
+  }
+
+  void atCommit(Runnable action) {
+    atCommit.add(action);
+  }
+
+  /** What its transaction has drawn from sequences. */
+  Drawn drawn() {
+    return database.sequences().drawnSince(marks.get(0).sequences);
   }
 
   boolean isHeldBy(TransactionKey key) {
@@ -89,6 +111,8 @@ final class SchemaLease {
         || command instanceof SqlCommand.ExecuteNow
         || command instanceof SqlCommand.Reserve
         || command instanceof SqlCommand.Verify
+        || command instanceof SqlCommand.Pin
+        || command instanceof SqlCommand.Publish
         || (command instanceof SqlCommand.Lease lease
             && lease.action() == SqlCommand.Lease.Action.TAKE);
   }
@@ -180,6 +204,7 @@ final class SchemaLease {
   }
 
   private void returnTo(Mark mark) {
+    notifications.subList(mark.notifications, notifications.size()).clear();
     state.keepDefinitions(mark.definitions);
     database.sequences().returnTo(mark.sequences);
     if (state.version != mark.version) {
@@ -199,6 +224,7 @@ final class SchemaLease {
     try {
       if (action == SqlCommand.Lease.Action.COMMIT) {
         outer.commit();
+        atCommit.forEach(Runnable::run);
         state.forgetUndone(marks.get(0).definitions);
         return reply;
       }

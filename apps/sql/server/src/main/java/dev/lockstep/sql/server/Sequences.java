@@ -3,6 +3,7 @@ package dev.lockstep.sql.server;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.DrawnRange;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
@@ -33,6 +34,7 @@ final class Sequences implements Numbers {
   private final Map<String, Long> generations = new ConcurrentSkipListMap<>();
 
   private final Dialect dialect;
+  private String lastTaken = "";
 
   Sequences(Dialect dialect) {
     this.dialect = dialect;
@@ -96,6 +98,7 @@ final class Sequences implements Numbers {
     }
     SequenceState after = before.afterDrawing(count);
     states.put(sequence, after == null ? before.exhausted() : after);
+    lastTaken = sequence;
     return first;
   }
 
@@ -144,6 +147,18 @@ final class Sequences implements Numbers {
             generations.put(name, position);
           }
         });
+  }
+
+  /** The last values of the sequences that have moved since a {@link #copy}. */
+  Drawn drawnSince(Sequences earlier) {
+    Map<String, Long> values = new TreeMap<>();
+    states.forEach(
+        (name, state) -> {
+          if (state.called() && !state.equals(earlier.states.get(name))) {
+            values.put(name, state.value());
+          }
+        });
+    return new Drawn(values, values.containsKey(lastTaken) ? lastTaken : "");
   }
 
   Sequences copy() {

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlVoucher;
 import dev.lockstep.sql.message.StepResult;
@@ -62,6 +63,7 @@ final class Speculation implements AutoCloseable {
   private final EarlySteps early;
   private final SpeculationBudget budget;
   private final MemoryGuard memory = new MemoryGuard();
+  private final Workspaces workspaces;
   private boolean verified = true;
   private boolean paused;
   private boolean closed;
@@ -70,7 +72,13 @@ final class Speculation implements AutoCloseable {
   private int stopping;
 
   Speculation(
-      int self, Database database, SpeculationBudget budget, Consumer<DatabaseBroken> onBroken) {
+      int self,
+      Database database,
+      Verification verification,
+      SqlSettings settings,
+      SpeculationBudget budget,
+      Consumer<DatabaseBroken> onBroken) {
+    workspaces = new Workspaces(self, database, verification, settings, budget, memory, onBroken);
     this.self = self;
     this.budget = budget;
     this.database = database;
@@ -89,6 +97,10 @@ final class Speculation implements AutoCloseable {
 
   Database database() {
     return database;
+  }
+
+  Workspaces workspaces() {
+    return workspaces;
   }
 
   // ---- sessions: any thread -----------------------------------------------------------------
@@ -146,7 +158,7 @@ final class Speculation implements AutoCloseable {
     confirm(client, new SessionMessage.Confirm(of.transaction(), of.attempt(), of.steps()));
     synchronized (this) {
       if (verified
-          && database.isVersion2()
+          && database.has(Ability.RECORDED_ROWS)
           && early.wasRolledBack(new TransactionKey(client, of.transaction()))) {
         return new SpeculativeTransaction.Trial(0, SqlVoucher.abstention());
       }
@@ -249,6 +261,7 @@ final class Speculation implements AutoCloseable {
   /** While the state is unverified, steps wait, and nothing is answered or vouched for. */
   synchronized void setVerified(boolean verified) {
     this.verified = verified;
+    workspaces.setVerified(verified);
     reads().forEach(this::endSoon); // verification does not cover their snapshots
     begun.values().forEach(this::wake);
   }
@@ -386,6 +399,12 @@ final class Speculation implements AutoCloseable {
    * @param enough whether it does not matter any more who still holds locks
    */
   void stopOthers(BooleanSupplier enough) {
+    workspaces.giveWay();
+    stopSnapshotTransactions(enough);
+  }
+
+  /** The same, but {@link Workspaces} go on. */
+  void stopSnapshotTransactions(BooleanSupplier enough) {
     List<SpeculativeTransaction> inTheWay = new ArrayList<>();
     synchronized (this) {
       paused = true;
@@ -460,6 +479,7 @@ final class Speculation implements AutoCloseable {
 
   /** All transactions are over. */
   void abandonAll() {
+    workspaces.endAll();
     List<SpeculativeTransaction> all;
     synchronized (this) {
       all = List.copyOf(begun.values());
@@ -492,6 +512,7 @@ final class Speculation implements AutoCloseable {
       early.clear();
     }
     abandonAll();
+    workspaces.close();
     threads.shutdown();
     timer.shutdown();
     memory.close();

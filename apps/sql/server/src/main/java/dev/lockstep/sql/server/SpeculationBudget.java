@@ -7,7 +7,7 @@ import java.util.UUID;
 
 /**
  * How much memory the steps may take that were sent ahead of the order: one client may have half of
- * what all together may. Guarded by the monitor of {@link Speculation}.
+ * what all together may. Safe for any number of threads.
  */
 final class SpeculationBudget {
   static final StepResult.Failed NO_ROOM =
@@ -29,21 +29,21 @@ final class SpeculationBudget {
   }
 
   /** Whether a client may have more. */
-  boolean hasRoom(UUID client, long more) {
+  synchronized boolean hasRoom(UUID client, long more) {
     return bytes + more <= bytesMax && byClient.getOrDefault(client, 0L) + more <= bytesMax / 2;
   }
 
-  void take(UUID client, long more) {
+  synchronized void take(UUID client, long more) {
     bytes += more;
     byClient.merge(client, more, Long::sum);
   }
 
-  void give(UUID client, long less) {
+  synchronized void give(UUID client, long less) {
     bytes -= less;
     byClient.computeIfPresent(client, (key, had) -> had == less ? null : had - less);
   }
 
-  long bytes() {
+  synchronized long bytes() {
     return bytes;
   }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SessionMessage.Answer;
@@ -280,11 +281,7 @@ final class SpeculativeTransaction {
     restart = false;
     taskUnderWay = true;
     Waiting next = waiting.poll();
-    if (next.operation.step() instanceof SqlStep.Savepoint back
-        && back.action() == SqlStep.Savepoint.Action.ROLL_BACK_TO) {
-      int set = steps.lastIndexOf(new SqlStep.Savepoint(SqlStep.Savepoint.Action.SET, back.name()));
-      database.reservations().releaseBetween(key, set, next.operation.index());
-    }
+
     return new Task(next, attempt, again, dead);
   }
 
@@ -317,7 +314,7 @@ final class SpeculativeTransaction {
     if (ofAttempt != attempt || restart || steps.size() != count) {
       return null;
     }
-    if (disturbed && database.isVersion2()) {
+    if (disturbed && database.has(Ability.RECORDED_ROWS)) {
       return new Trial(beginning.position, SqlVoucher.abstention());
     }
     if (trial == null) {
@@ -368,9 +365,6 @@ final class SpeculativeTransaction {
           // the lock.
           run.abort();
           return gaveWay();
-        } else if (!reserves(locks, result)) {
-          run.abort();
-          return answer(new StepResult.Failed(SqlFailure.reserved()));
         }
         return answer(result);
       } catch (TransactionRun.Disturbed e) {
@@ -388,17 +382,6 @@ final class SpeculativeTransaction {
       } finally {
         memory.end();
       }
-    }
-
-    /** False if one of the step's rows is reserved for another transaction. */
-    private boolean reserves(Set<RowLock> locks, StepResult result) throws SQLException {
-      Reservations reservations = database.reservations();
-      if (!reservations.isOpen(key) || result.failureOrNull() != null || result.needsValues()) {
-        return true;
-      }
-      List<RowLock> rows = new ArrayList<>(locks);
-      rows.addAll(run.runner().writtenRows(result));
-      return reservations.take(key, operation.index(), rows, System.nanoTime());
     }
 
     /** Any thread. */

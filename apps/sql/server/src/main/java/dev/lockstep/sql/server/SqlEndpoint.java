@@ -4,10 +4,13 @@ import dev.lockstep.network.ClientConnection;
 import dev.lockstep.network.ClientListener;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.message.CommitteeMessage;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlVoucher;
+import dev.lockstep.sql.message.Standing;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +32,7 @@ final class SqlEndpoint implements ClientListener.Handler {
   private final Verification verification;
   private final UnaryOperator<SessionMessage.Answer> answersPass;
   private final Map<UUID, Set<ClientConnection>> connections = new ConcurrentHashMap<>();
+  private final Map<ClientConnection, Workspaces.Owner> owners = new ConcurrentHashMap<>();
   private final LongAdder badMessages = new LongAdder();
 
   /**
@@ -68,6 +72,10 @@ final class SqlEndpoint implements ClientListener.Handler {
     UUID client = uuid(connection.client());
     SessionMessage decoded;
     try {
+      if (CommitteeMessage.isOne(message)) {
+        onMessage(connection, CommitteeMessage.decode(message), message.length);
+        return;
+      }
       decoded = SessionMessage.decode(message);
     } catch (RefusedException e) {
       badMessages.increment();
@@ -99,6 +107,15 @@ final class SqlEndpoint implements ClientListener.Handler {
           connection,
           new SessionMessage.Voucher(
               vouch.transaction(), vouch.attempt(), locale, verification.signUpgradeTo4(locale)));
+    } else if (decoded instanceof SessionMessage.Vouch vouch
+        && vouch.attempt() == SqlVoucher.UPGRADE_TO_5_ATTEMPT) {
+      send(
+          connection,
+          new SessionMessage.Voucher(
+              vouch.transaction(),
+              vouch.attempt(),
+              SqlVoucher.abstention(),
+              verification.signUpgradeTo5()));
     } else if (decoded instanceof SessionMessage.Vouch vouch) {
       SpeculativeTransaction.Trial trial = speculation.trialOrNull(client, vouch);
       if (trial != null) {
@@ -112,18 +129,45 @@ final class SqlEndpoint implements ClientListener.Handler {
       speculation.cancel(client, cancel.transaction());
     } else if (decoded instanceof SessionMessage.End end) {
       speculation.end(client, end.transaction());
-    } else if (decoded instanceof SessionMessage.Reserve reserve) {
-      speculation
-          .database()
-          .reservations()
-          .open(
-              new TransactionKey(client, reserve.transaction()),
-              new TransactionKey(client, reserve.earlier()));
-    } else if (decoded instanceof SessionMessage.Release release) {
-      speculation
-          .database()
-          .reservations()
-          .release(new TransactionKey(client, release.transaction()));
+    } else if (!(decoded instanceof SessionMessage.Reserve
+        || decoded instanceof SessionMessage.Release)) {
+      badMessages.increment();
+    }
+  }
+
+  private void onMessage(ClientConnection connection, CommitteeMessage message, int bytes) {
+    Workspaces workspaces = speculation.workspaces();
+    Workspaces.Owner owner = owners.computeIfAbsent(connection, any -> new Workspaces.Owner());
+    owner.heard();
+    if (message instanceof CommitteeMessage.Request request) {
+      workspaces.request(
+          uuid(connection.client()),
+          owner,
+          new WorkspaceTask(
+              request,
+              bytes,
+              reply -> {
+                SessionMessage.Answer passed = answersPass.apply(reply.answer());
+                if (passed != null) {
+                  send(
+                      connection,
+                      new CommitteeMessage.Reply(
+                              reply.state(), passed, reply.notes(), reply.endorsement())
+                          .encode());
+                }
+              }));
+    } else if (message instanceof CommitteeMessage.Inquiry inquiry) {
+      Standing standing = workspaces.standing();
+      if (standing != null) {
+        send(connection, new CommitteeMessage.Report(inquiry.number(), standing).encode());
+      }
+    } else if (message instanceof CommitteeMessage.Listen listen) {
+      if (workspaces.standing() != null) {
+        speculation
+            .database()
+            .notifications()
+            .listen(connection, listen.after(), notified -> send(connection, notified.encode()));
+      }
     } else {
       badMessages.increment();
     }
@@ -139,7 +183,10 @@ final class SqlEndpoint implements ClientListener.Handler {
   }
 
   private static void send(ClientConnection connection, SessionMessage message) {
-    byte[] bytes = message.encode();
+    send(connection, message.encode());
+  }
+
+  private static void send(ClientConnection connection, byte[] bytes) {
     try {
       connection
           .loop()
@@ -160,6 +207,8 @@ final class SqlEndpoint implements ClientListener.Handler {
 
   @Override
   public void onDisconnected(ClientConnection connection) {
+    Optional.ofNullable(owners.remove(connection)).ifPresent(Workspaces.Owner::closed);
+    speculation.database().notifications().forget(connection);
     UUID client = uuid(connection.client());
     Set<ClientConnection> left =
         connections.computeIfPresent(

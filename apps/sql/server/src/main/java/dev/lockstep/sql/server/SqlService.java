@@ -10,6 +10,7 @@ import dev.lockstep.api.VaryingReplies;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ViewFollower;
 import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.server.engine.Dialect;
@@ -131,7 +132,13 @@ public final class SqlService
     this.observer = observer;
     database = new Database(engine);
     speculation =
-        new Speculation(self, database, SpeculationBudget.ofThisProcess(), this::onBroken);
+        new Speculation(
+            self,
+            database,
+            verification,
+            settings,
+            SpeculationBudget.ofThisProcess(),
+            this::onBroken);
     engine.clear();
     database.refresh();
 
@@ -296,7 +303,10 @@ public final class SqlService
           // Only version 3 proves that all peers know the question.
           verification
               .fingerprints()
-              .watch(host, () -> database.isVersion3() && speculation.isVerified(), () -> members);
+              .watch(
+                  host,
+                  () -> database.has(Ability.CHANGING_MEMBERS) && speculation.isVerified(),
+                  () -> members);
         });
   }
 
@@ -342,7 +352,7 @@ public final class SqlService
       trial.database.setLocale(database.locale());
       trial.restore(in);
       // Before version 3, the partition of a row may depend on the database.
-      if (trial.database.isVersion3()) {
+      if (trial.database.has(Ability.PROVED_STATEMENTS)) {
         TrialLoads.requireSame(trial.snapshot(), checkpoint);
       }
     }

@@ -1,6 +1,6 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.DrawnId;
 import dev.lockstep.sql.message.DrawnRange;
 import dev.lockstep.sql.message.ResultHash;
@@ -24,7 +24,6 @@ import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,9 +46,6 @@ final class StepRunner {
 
   /** The rows travel in an answer, beside its result. */
   private static final int ROW_BYTES_MAX = 24 << 20;
-
-  /** The rows of a larger step are not reserved, because naming them takes too long. */
-  private static final int NAMED_BYTES_MAX = 1 << 20;
 
   private static final long SEQUENCE_LOCK_SECONDS = 4;
   private static final byte[] NO_ROWS = new byte[0];
@@ -91,7 +87,7 @@ final class StepRunner {
 
   /** For a step that nobody has tried before the order: its row locks might not fit the heap. */
   void allowLockEscalation() {
-    escalatesLocks = database.isVersion4();
+    escalatesLocks = database.has(Ability.LOCK_ESCALATION);
   }
 
   /** Of all rows that it has written. */
@@ -116,19 +112,6 @@ final class StepRunner {
     return taken;
   }
 
-  /** The rows that a recorded step has left. Its locks do not name those that it inserted. */
-  Set<RowLock> writtenRows(StepResult result) throws SQLException {
-    byte[] encoded = result instanceof StepResult.Wrote wrote ? wrote.rows() : NO_ROWS;
-    if (encoded.length == 0 || encoded.length > NAMED_BYTES_MAX) {
-      return Set.of();
-    }
-    try {
-      return transaction.control().addedRows(RowChanges.decode(encoded));
-    } catch (RefusedException e) {
-      throw new IllegalStateException("the rows that a step has just recorded are malformed", e);
-    }
-  }
-
   private void took(Collection<RowLock> taken) {
     locks.addAll(taken);
     unchecked.addAll(taken);
@@ -138,7 +121,7 @@ final class StepRunner {
   private void wrote(@Nullable RowChanges changes) throws SQLException {
     if (escalatesLocks) {
       took(transaction.control().escalatedLocks(changes));
-    } else if (database.isVersion3()) {
+    } else if (database.has(Ability.CHECKED_LOCKS)) {
       took(transaction.control().locks(changes));
     }
   }
@@ -167,11 +150,16 @@ final class StepRunner {
   }
 
   /** Executes a statement or a batch, which is the transaction's step with this index. */
-  StepResult run(String schema, SqlStep given, int index, TransactionRun.Ids ids)
+  StepResult run(String schema, SqlStep given, int index, Ids ids)
       throws SQLException, RefusedSql, TransactionRun.Disturbed {
     SqlStep.Checked checked = given instanceof SqlStep.Checked wrapper ? wrapper : null;
     AnalyzedStep step = AnalyzedStep.of(database, schema, given);
     StepChecks.check(step, role, checked != null);
+    if (step.has(Trait.SESSION)) {
+      throw Refusals.of(
+          SqlFailure.NEEDS_COMMITTEE,
+          "advisory locks within a statement, notifications, currval and SKIP LOCKED need a client of release 0.6, and a transaction that is not read-only at its default level");
+    }
     settings = SessionScope.settingsOf(schema);
     if (role == TransactionRun.Role.READ_ONLY
         && checked != null
@@ -229,11 +217,7 @@ final class StepRunner {
    *     it
    */
   private StepResult direct(
-      AnalyzedStep step,
-      List<DrawnId> given,
-      TransactionRun.Ids ids,
-      boolean checked,
-      boolean watched)
+      AnalyzedStep step, List<DrawnId> given, Ids ids, boolean checked, boolean watched)
       throws SQLException, RefusedSql {
     Sequences sequences = database.sequences();
     List<String> sources = new ArrayList<>();
@@ -306,13 +290,7 @@ final class StepRunner {
   }
 
   private Map<String, SequenceState> positions(List<DrawnRange> ranges) throws RefusedSql {
-    Map<String, SequenceState> positions = database.sequences().states();
-    for (DrawnRange range : ranges) {
-      SequenceState start = database.sequences().startOf(range);
-      positions.put(database.sequences().sequenceOf(range.source()), start);
-    }
-    positions.putAll(ownSequences);
-    return positions;
+    return SequenceUse.positions(database.sequences(), ranges, ownSequences);
   }
 
   private interface Work {
@@ -403,7 +381,7 @@ final class StepRunner {
         encoded);
   }
 
-  private static StepResult tooLarge(int bytesMax) {
+  static StepResult tooLarge(int bytesMax) {
     return new StepResult.Failed(
         new SqlFailure(
             "54000",
@@ -420,27 +398,19 @@ final class StepRunner {
       Map<String, SequenceState> before,
       Map<String, SequenceState> after,
       RowChanges changes) {
-    Map<String, Integer> reserved = new HashMap<>();
-    checked.ranges().forEach(range -> reserved.put(range.source(), range.count()));
-    Map<String, Integer> needed = new TreeMap<>();
-    for (Map.Entry<String, SequenceState> each : after.entrySet()) {
-      SequenceState start = Objects.requireNonNull(before.get(each.getKey()));
-      boolean own = step.has(Trait.SETS_SEQUENCE) || ownSequences.containsKey(each.getKey());
-      String source = database.sequences().source(each.getKey());
-      long drawn = start.drawnUntil(each.getValue());
-      if (own && !start.equals(each.getValue())) {
-        changes.sequences().put(each.getKey(), each.getValue());
-        if (!ownSequences.containsKey(each.getKey())) {
-          changes.sequencesBefore().put(each.getKey(), start);
-        }
-      } else if (!own && drawn > reserved.getOrDefault(source, 0)) {
-        needed.put(source, (int) Math.min(Integer.MAX_VALUE, drawn));
-      }
-    }
+    Map<String, Integer> needed =
+        SequenceUse.account(
+            database.sequences(),
+            step,
+            checked.ranges(),
+            ownSequences.keySet(),
+            before,
+            after,
+            changes);
     if (needed.isEmpty()) {
       return null;
     }
-    return reserved.isEmpty()
+    return checked.ranges().isEmpty()
         ? new StepResult.NeedsRanges(needed)
         : new StepResult.Failed(
             "40001",

@@ -1,23 +1,21 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.DrawnId;
 import dev.lockstep.sql.message.Ordering;
 import dev.lockstep.sql.message.SqlFailure;
-import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlRows;
-import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
-import dev.lockstep.sql.server.determinism.StatementPolicy.Kind;
 import dev.lockstep.sql.server.engine.Engine.FailureKind;
 import dev.lockstep.sql.server.engine.EngineTransaction;
+import dev.lockstep.sql.server.version1.PlannedSteps;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -49,26 +47,14 @@ final class TransactionRun {
     ORDERED
   }
 
-  /** Where values come from that a statement draws. */
-  interface Ids {
-    /**
-     * The values for a step that draws from these.
-     *
-     * @return null if they must be reserved first
-     */
-    List<Long> valuesOrNull(List<String> sources, List<DrawnId> given) throws RefusedSql;
-  }
-
-  /** Rows of generated keys that a batch may return. */
-  private static final int BATCH_KEYS_MAX = 100_000;
-
   private final Database database;
   private final EngineTransaction transaction;
   private String schema;
   private final Plan.Circumstances circumstances;
   private final boolean readOnly;
 
-  /** Executes statements under version 2 of the SQL rules; under version 1 this class does. */
+  private final PlannedSteps planned;
+
   private final StepRunner runner;
 
   private final Export export;
@@ -78,8 +64,7 @@ final class TransactionRun {
 
   private boolean failed;
   private boolean everFailed;
-  private boolean changed;
-  private boolean unguarded;
+  private boolean hasFreedLocks;
   private int steps;
 
   TransactionRun(
@@ -94,6 +79,14 @@ final class TransactionRun {
     this.circumstances = circumstances;
     readOnly = role == Role.READ_ONLY;
     runner = new StepRunner(database, transaction, circumstances, role);
+    planned =
+        new PlannedSteps(
+            database.engine(),
+            database.planner(),
+            transaction,
+            circumstances,
+            readOnly,
+            this::failureOf);
     export = new Export(database, transaction, role);
   }
 
@@ -113,7 +106,7 @@ final class TransactionRun {
 
   /** Whether a step may have changed something. */
   boolean hasChanged() {
-    return changed || runner.hasChanged();
+    return planned.hasChanged() || runner.hasChanged();
   }
 
   /**
@@ -121,7 +114,7 @@ final class TransactionRun {
    * the step may come to something else.
    */
   boolean isUnguarded() {
-    return unguarded || runner.isUnguarded();
+    return hasFreedLocks || planned.isUnguarded() || runner.isUnguarded();
   }
 
   StepRunner runner() {
@@ -176,7 +169,8 @@ final class TransactionRun {
       if (!result.needsValues()) {
         steps++;
       }
-      if (result.failureOrNull() != null && database.isVersion2()) {
+      if (result.failureOrNull() != null
+          && (database.has(Ability.RECORDED_ROWS) || result instanceof StepResult.Batch)) {
         fail(result.failureOrNull());
       }
       return result;
@@ -263,21 +257,18 @@ final class TransactionRun {
       return new StepResult.Failed(
           "25P02", "the transaction has failed and must be rolled back before anything else");
     }
-    if (step instanceof SqlStep.Checked && !database.isVersion2()) {
+    if (step instanceof SqlStep.Checked && !database.has(Ability.RECORDED_ROWS)) {
       throw Refusals.of("08P01", "the group follows version 1 of the SQL rules; connect again");
     }
-    if (database.isVersion2()
+    if (database.has(Ability.RECORDED_ROWS)
         && (step instanceof SqlStep.Checked
             || step instanceof SqlStep.Execute
             || step instanceof SqlStep.Batch)) {
       String request = Export.requestOf(step);
       return request == null ? runner.run(schema, step, steps, ids) : export.answer(request);
     }
-    if (step instanceof SqlStep.Execute execute) {
-      return execute(execute, ids);
-    }
-    if (step instanceof SqlStep.Batch batch) {
-      return batch(batch, ids);
+    if (step instanceof SqlStep.Execute || step instanceof SqlStep.Batch) {
+      return planned.run(schema, step, steps, ids);
     }
     if (step instanceof SqlStep.UseSchema use) {
       database.checkSchema(use.schema());
@@ -296,127 +287,14 @@ final class TransactionRun {
     SqlRows rows = transaction.metadata(metadata.method(), metadata.arguments());
     return new StepResult.Done(
         SqlResult.ofRows(
-            database.isVersion2()
+            database.has(Ability.RECORDED_ROWS)
                 ? OriginalNames.ofCatalog(rows, database.engine().controlOrNull())
                 : rows),
         Ordering.NONE);
   }
 
-  private StepResult execute(SqlStep.Execute execute, Ids ids) throws SQLException, RefusedSql {
-    SqlStatement statement = execute.statement();
-    Plan plan = checked(statement);
-    List<Long> values = ids.valuesOrNull(plan.ids(), execute.ids());
-    return values == null
-        ? new StepResult.NeedsIds(plan.ids())
-        : execute(plan, statement, values, steps);
-  }
-
-  private Plan checked(SqlStatement statement) throws RefusedSql {
-    Plan plan = database.plan(schema, statement.sql());
-    if (plan.kind() == Kind.DEFINE) {
-      throw Refusals.of("25001", "a definition is a transaction of its own, outside of others");
-    }
-    if (readOnly && plan.kind() != Kind.READ) {
-      throw Refusals.of("25006", "the transaction may only read");
-    }
-    database.checkValues(statement);
-    unguarded |= plan.skips();
-    return plan;
-  }
-
-  private StepResult batch(SqlStep.Batch batch, Ids ids) throws SQLException, RefusedSql {
-    List<Plan> plans = new ArrayList<>();
-    List<String> sources = new ArrayList<>();
-    for (SqlStatement statement : batch.statements()) {
-      Plan plan = checked(statement);
-      if (plan.kind() == Kind.READ) {
-        throw Refusals.of("0A000", "a batch takes changes only; execute the query by itself");
-      }
-      plans.add(plan);
-      sources.addAll(plan.ids());
-    }
-    List<Long> all = ids.valuesOrNull(sources, batch.ids());
-    if (all == null) {
-      return new StepResult.NeedsIds(sources);
-    }
-    StepResult together = togetherOrNull(batch.statements(), plans, all);
-    return together != null ? together : oneByOne(batch, plans, all);
-  }
-
-  /** Null if they are not one change with many values, or the engine wants them one by one. */
-  private StepResult togetherOrNull(List<SqlStatement> statements, List<Plan> plans, List<Long> ids)
-      throws SQLException, RefusedSql {
-    if (plans.isEmpty() || plans.get(0).kind() != Kind.CHANGE) {
-      return null;
-    }
-    Plan plan = plans.get(0);
-    int idsEach = plan.ids().size();
-    List<List<SqlParameter>> values = new ArrayList<>();
-    for (int i = 0; i < statements.size(); i++) {
-      SqlStatement each = statements.get(i);
-      if (!each.sql().equals(statements.get(0).sql())
-          || each.keys().wanted()
-          || each.parameters().size() != plan.given()) {
-        return null;
-      }
-      List<Long> its = ids.subList(i * idsEach, (i + 1) * idsEach);
-      values.add(plan.bind(each.parameters(), its, circumstances, drawInBatch(i)));
-    }
-    changed = true;
-    long[] counts = transaction.executeTogetherOrNull(plan.sql(), values);
-    return counts == null
-        ? null
-        : new StepResult.Batch(Arrays.stream(counts).mapToObj(TransactionRun::counted).toList());
-  }
-
   private static StepResult counted(long rows) {
     return new StepResult.Done(SqlResult.ofCount(rows), Ordering.NONE);
-  }
-
-  /** What is drawn by chance differs from one statement to the next. */
-  private int drawInBatch(int statement) {
-    return steps + (statement << 16);
-  }
-
-  private StepResult oneByOne(SqlStep.Batch batch, List<Plan> plans, List<Long> all)
-      throws SQLException, RefusedSql {
-    List<StepResult> results = new ArrayList<>();
-    int idsUsed = 0;
-    int keys = 0;
-    for (int i = 0; i < plans.size(); i++) {
-      Plan plan = plans.get(i);
-      List<Long> values = all.subList(idsUsed, idsUsed + plan.ids().size());
-      idsUsed += plan.ids().size();
-      try {
-        StepResult.Done done = execute(plan, batch.statements().get(i), values, drawInBatch(i));
-        keys += done.result().keysOrNull() == null ? 0 : done.result().keysOrNull().rows().size();
-        if (done.result().isQuery() || keys > BATCH_KEYS_MAX) {
-          throw Refusals.of("54000", "a batch returns no rows, and not so many generated keys");
-        }
-        results.add(done);
-      } catch (SQLException e) {
-        if (kindOf(e) != FailureKind.STATEMENT && kindOf(e) != FailureKind.CONFLICT) {
-          throw e;
-        }
-        results.add(fail(failureOf(e)));
-        break;
-      }
-    }
-    return new StepResult.Batch(results);
-  }
-
-  private StepResult.Done execute(Plan plan, SqlStatement statement, List<Long> values, int draw)
-      throws SQLException, RefusedSql {
-    changed |= plan.kind() == Kind.CHANGE;
-    SqlResult result =
-        transaction.execute(
-            plan.sql(),
-            plan.bind(statement.parameters(), values, circumstances, draw),
-            statement.maxRows(),
-            statement.keys());
-    Ordering ordering =
-        result.isQuery() ? plan.ordering(result.rowsOrNull().columns()) : Ordering.NONE;
-    return new StepResult.Done(result, ordering);
   }
 
   private StepResult savepoint(SqlStep.Savepoint savepoint) throws SQLException, RefusedSql {
@@ -436,7 +314,7 @@ final class TransactionRun {
     }
     if (back) {
       transaction.rollbackTo(savepoint.name());
-      unguarded = true; // its locks are free
+      hasFreedLocks = true;
       failed = false;
     } else {
       transaction.release(savepoint.name());

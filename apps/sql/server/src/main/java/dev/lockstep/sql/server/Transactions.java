@@ -2,6 +2,9 @@ package dev.lockstep.sql.server;
 
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.message.Ability;
+import dev.lockstep.sql.message.Certificate;
+import dev.lockstep.sql.message.Notification;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
@@ -12,13 +15,26 @@ import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
+import dev.lockstep.sql.server.engine.RowLock;
+import dev.lockstep.sql.server.version1.Counters;
 import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Begins and commits transactions, and changes the schema, in the order. Service thread only. */
 @NullMarked
 final class Transactions {
+  static final SqlReply UNAPPLIED =
+      SqlReply.Failed.of(
+          "0A000",
+          "the rows that a statement wrote cannot be written again in UTC and with the default settings, as a checkpoint would load them; make the table's constraints independent of settings, or use plain INSERT, UPDATE and DELETE");
+
   private final Database database;
   private final Speculation speculation;
   private final Verification verification;
@@ -26,6 +42,7 @@ final class Transactions {
   private final Bases bases;
   private final ReplicatedState state;
   private final Mastership mastership;
+  private final @Nullable SchemaLease lease;
   private long outcome = Outcomes.NOTHING;
   private long rows;
 
@@ -36,7 +53,9 @@ final class Transactions {
       OpenTransactions open,
       Bases bases,
       ReplicatedState state,
-      Mastership mastership) {
+      Mastership mastership,
+      @Nullable SchemaLease lease) {
+    this.lease = lease;
     database = speculation.database();
     this.speculation = speculation;
     this.verification = verification;
@@ -61,13 +80,103 @@ final class Transactions {
     outcome = Outcomes.committed(effect.checksum());
     rows = Math.max(effect.rows(), effect.locks().size());
     database.locks().add(effect.locks(), state.version);
-    if (database.isVersion2()) {
+    if (database.has(Ability.RECORDED_ROWS)) {
       state.version2OrNull.changedMicros = now;
+    }
+    if (database.has(Ability.COMMITTEE)) {
+      lastingly(history -> history.add(effect.locks(), state.version, effect.tenure()));
     }
   }
 
+  /** What happens within a lease counts only when that is committed. */
+  private void lastingly(Consumer<CommitHistory> change) {
+    if (lease != null) {
+      lease.atCommit(() -> change.accept(database.history()));
+    } else {
+      change.accept(database.history());
+    }
+  }
+
+  SqlReply publish(SqlCommand.Publish command, MessageContext context) {
+    Certificate certificate = command.certificate();
+    Workspace workspace =
+        speculation
+            .workspaces()
+            .seize(new TransactionKey(context.client(), certificate.transaction()));
+    try {
+      if (certificate.effects().isEmpty()
+          || (lease == null && !Arrays.equals(certificate.previous(), Certificate.start()))) {
+        return SqlReply.Failed.of("08P01", "a commit carries all effects of its transaction");
+      } else if (!verification.isCertified(
+          context.client(), certificate, context.instance(), state.membersOrNull())) {
+        verification
+            .falseEndorsers(
+                context.client(), certificate, context.instance(), state.membersOrNull())
+            .findFirst()
+            .ifPresent(
+                replica ->
+                    mastership.replace(replica, context.client(), context.timestampMicros()));
+        return Publication.PASSED;
+      }
+      Publication publication = new Publication(speculation, command, lease != null);
+      SqlReply failure = publication.commit(workspace, state.version + 1);
+      if (failure != null) {
+        return failure;
+      }
+      Effect effect = publication.effect();
+      changed(effect, context.timestampMicros());
+      // Replicas have updated these rows, or removed and inserted them. Their engines would treat a
+      // transaction of an earlier client differently.
+      database
+          .locks()
+          .add(
+              effect.locks().stream()
+                  .filter(lock -> lock.mode() == RowLock.Mode.WRITE)
+                  .map(lock -> new RowLock(lock.table(), lock.key(), RowLock.Mode.UPDATE))
+                  .collect(Collectors.toSet()),
+              state.version);
+      lastingly(history -> history.addPublished(publication.serializedTables(), state.version));
+      if (lease != null) {
+        lease.notifications().addAll(publication.notifications());
+      } else {
+        send(publication.notifications());
+      }
+      return new SqlReply.Committed(state.version);
+    } catch (RefusedException e) {
+      return OrderedCommands.malformed(e);
+    } finally {
+      if (workspace != null) {
+        workspace.end();
+      }
+    }
+  }
+
+  /** As in PostgreSQL, a transaction sends equal notifications once. */
+  void send(List<Notification> notifications) {
+    if (!notifications.isEmpty()) {
+      Set<Notification> distinct = new LinkedHashSet<>(notifications);
+      database.notifications().add(state.version5OrNull.notified, distinct);
+      state.version5OrNull.notified += distinct.size();
+    }
+  }
+
+  SqlReply pin(TransactionKey key, int attempt, long now) {
+    try {
+      if (attempt == SqlCommand.Pin.SNAPSHOT) {
+        speculation.workspaces().pin(key, state.version, lease != null);
+      } else if (lease == null) {
+        speculation.workspaces().start(key, attempt, state.version);
+      }
+    } catch (SQLException e) {
+      throw new DatabaseBroken("no transaction can be begun", e);
+    }
+    return new SqlReply.Pinned(mastership.standing(now));
+  }
+
   Numbers numbers() {
-    return database.isVersion2() ? database.sequences() : new Counters(database, state.counters);
+    return database.has(Ability.RECORDED_ROWS)
+        ? database.sequences()
+        : new Counters(database.engine(), state.counters);
   }
 
   private static SqlReply noSchema(String name) {
@@ -173,18 +282,12 @@ final class Transactions {
     }
     if (rehearses || verdict == Commit.Verdict.CONFLICT) {
       state.interrupt(key, beginning.circumstances());
-    } else {
-      if (verdict == Commit.Verdict.CHANGED) {
-        changed(commit.effect(), now);
-      }
-      // The client cannot do this: it may hear of the commit before the master has applied it.
-      database.reservations().release(key);
+    } else if (verdict == Commit.Verdict.CHANGED) {
+      changed(commit.effect(), now);
     }
     database.locks().announce(Set.of());
-    if (verdict == Commit.Verdict.UNAPPLIED && database.isPostgresUnderVersion4()) {
-      return SqlReply.Failed.of(
-          "0A000",
-          "the rows that a statement wrote cannot be written again in UTC and with the default settings, as a checkpoint would load them; make the table's constraints independent of settings, or use plain INSERT, UPDATE and DELETE");
+    if (verdict == Commit.Verdict.UNAPPLIED && database.has(Ability.SESSION_SCOPES)) {
+      return UNAPPLIED;
     }
     return verdict.failureOrNull() == null
         ? new SqlReply.Committed(state.version)
@@ -203,7 +306,11 @@ final class Transactions {
         SchemaChanges.Prepared definition =
             changes.prepare(execute.schema(), only.statement().sql(), circumstances);
         if (definition != null) {
-          return define(changes, definition, circumstances.timestampMicros());
+          Set<String> tables =
+              database.has(Ability.COMMITTEE)
+                  ? database.analyzer().tablesChangedBy(only.statement().sql())
+                  : Set.of();
+          return define(changes, definition, tables, circumstances.timestampMicros());
         }
       } catch (RefusedSql e) {
         return new SqlReply.Failed(e.failure());
@@ -231,7 +338,8 @@ final class Transactions {
   /**
    * Tables change while nobody uses them: all open transactions are rolled back, on all replicas.
    */
-  private SqlReply define(SchemaChanges changes, SchemaChanges.Prepared definition, long now) {
+  private SqlReply define(
+      SchemaChanges changes, SchemaChanges.Prepared definition, Set<String> tables, long now) {
     boolean isAlone = state.grantOrNull() == null;
     if (isAlone) {
       endAll();
@@ -240,6 +348,9 @@ final class Transactions {
     try {
       definition.make();
       changed(Effect.NONE, now);
+      if (database.has(Ability.COMMITTEE)) {
+        lastingly(history -> history.addDefinition(tables, state.version));
+      }
     } catch (RefusedSql e) {
       reply = new SqlReply.Failed(e.failure());
     } catch (DatabaseBroken e) {
@@ -269,7 +380,8 @@ final class Transactions {
   private boolean failsEverywhere(SQLException failure) {
     return switch (database.engine().kindOf(failure)) {
       case STATEMENT -> true;
-      case EXHAUSTED -> !database.isVersion4() || database.engine().isLockTableFull(failure);
+      case EXHAUSTED ->
+          !database.has(Ability.EXHAUSTION_IS_LOCAL) || database.engine().isLockTableFull(failure);
       case CONFLICT, LOCKED, CANCELLED, FATAL -> false;
     };
   }

@@ -1,6 +1,8 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.sql.message.Certificate;
+import dev.lockstep.sql.message.Endorsement;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlDigest;
@@ -22,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,6 +79,7 @@ public final class Verification implements AutoCloseable {
   private byte[] upgradeSignature;
   private byte[] upgradeTo3Signature;
   private byte[] upgradeTo4Signature;
+  private byte[] upgradeTo5Signature;
   private final Fingerprints fingerprints = new Fingerprints();
 
   /**
@@ -253,6 +257,46 @@ public final class Verification implements AutoCloseable {
     return valid(statement, commit.vouchers(), membersOrNull) > faults(membersOrNull);
   }
 
+  /** Says that a transaction's statements have had certain effects here. Any thread. */
+  Endorsement endorse(UUID client, long transaction, byte[] digest, long tenure) {
+    return new Endorsement(
+        tenure, signer.sign(Certificate.statement(cluster, client, transaction, digest, tenure)));
+  }
+
+  /** Whether f+1 members have endorsed a certificate, and nobody else. Any thread. */
+  boolean isCertified(UUID client, Certificate certificate, long instance, Members members) {
+    return certificate.endorsements().size() == members.faults() + 1
+        && falseEndorsers(client, certificate, instance, members).findAny().isEmpty();
+  }
+
+  Stream<Integer> falseEndorsers(
+      UUID client, Certificate certificate, long instance, Members members) {
+    byte[] digest = certificate.digest();
+    return certificate.endorsements().entrySet().stream()
+        .limit(members.faults() + 1)
+        .filter(
+            each ->
+                valid(
+                        Certificate.statement(
+                            clusterAt.apply(instance),
+                            client,
+                            certificate.transaction(),
+                            digest,
+                            each.getValue().tenure()),
+                        Map.of(each.getKey(), each.getValue().signature()),
+                        members)
+                    == 0)
+        .map(Map.Entry::getKey);
+  }
+
+  /** Says that this replica can follow version 5. Any thread. */
+  synchronized byte[] signUpgradeTo5() {
+    if (upgradeTo5Signature == null) {
+      upgradeTo5Signature = signer.sign(SqlVoucher.upgradeTo5(cluster));
+    }
+    return upgradeTo5Signature;
+  }
+
   /** Says that this replica can follow version 2 of the SQL rules. Any thread. */
   synchronized byte[] signUpgrade() {
     if (upgradeSignature == null) {
@@ -295,7 +339,9 @@ public final class Verification implements AutoCloseable {
                         SqlVoucher.upgradeTo4(name, upgrade.locale()),
                         upgrade.signatures(),
                         members)
-                    : 0;
+                    : command instanceof SqlCommand.UpgradeTo5 upgrade
+                        ? valid(SqlVoucher.upgradeTo5(name), upgrade.signatures(), members)
+                        : 0;
     return valid >= members.size() - (isNew ? members.faults() : 0);
   }
 

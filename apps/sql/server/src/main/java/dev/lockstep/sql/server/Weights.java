@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlStatement;
@@ -50,7 +51,8 @@ final class Weights {
 
   /** Whether all replicas get the same error from a step, if it fails. */
   static boolean failsAlike(Database database, String schema, SqlStep step) {
-    return !database.isVersion2() || holds(database, schema, step, AnalyzedStep::failsAlike);
+    return !database.has(Ability.RECORDED_ROWS)
+        || holds(database, schema, step, AnalyzedStep::failsAlike);
   }
 
   private static boolean holds(
@@ -69,7 +71,7 @@ final class Weights {
 
   /** Whether a step is limited. */
   static boolean isLimited(Database database, String schema, SqlStep step) {
-    if (database.isVersion2()) {
+    if (database.has(Ability.RECORDED_ROWS)) {
       return holds(database, schema, step, analyzed -> !analyzed.needsVouchers());
     }
     for (SqlStatement statement : step.statements()) {

@@ -33,7 +33,7 @@ class AdvisoryLeasesTest {
     assertThat(ask(ALICE, Action.TAKE, 1, 0)).isEqualTo(DONE);
     assertThat(ask(BOB, Action.GIVE_UP, 1, 0)).isEqualTo(NOT_HELD);
     assertThat(ask(ALICE, Action.KEEP, 1, 10)).isEqualTo(DONE);
-    state = ReplicatedState.decode(new Base.Head(state.encode(), false, false, false), Dialect.H2);
+    state = ReplicatedState.decode(new Base.Head(state.encode(), 1), Dialect.H2);
     assertThat(ask(BOB, Action.TAKE, 1, LEASE_MICROS + 10)).isEqualTo(NOT_HELD);
     assertThat(ask(BOB, Action.TAKE, 1, LEASE_MICROS + 11)).isEqualTo(DONE);
   }
@@ -71,8 +71,7 @@ class AdvisoryLeasesTest {
     byte[] file =
         ByteBuffer.allocate(8 + then.length).putInt(1).putInt(then.length).put(then).array();
     byte[] read = Base.readHead(new DataInputStream(new ByteArrayInputStream(file))).state();
-    assertThat(ReplicatedState.decode(new Base.Head(read, false, false, false), Dialect.H2).version)
-        .isEqualTo(9);
+    assertThat(ReplicatedState.decode(new Base.Head(read, 1), Dialect.H2).version).isEqualTo(9);
   }
 
   @Test

@@ -68,9 +68,7 @@ class BreakOutTest {
     forged.define("", sql);
     Base base =
         new Base(
-            new Base.Head(forged.encode(), false, false, false),
-            engine.begin("", Engine.Patience.SHORT),
-            List.of());
+            new Base.Head(forged.encode(), 1), engine.begin("", Engine.Patience.SHORT), List.of());
     byte[] state = bytes(base.snapshot());
     base.retire();
 

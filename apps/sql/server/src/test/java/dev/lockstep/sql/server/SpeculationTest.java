@@ -43,7 +43,14 @@ class SpeculationTest {
     engine.clear();
     database = new Database(engine);
     database.refresh();
-    speculation = new Speculation(0, database, budget, broken::add);
+    speculation =
+        new Speculation(
+            0,
+            database,
+            new Verification(0, 0, new byte[0], any -> any, (replica, text, signature) -> true),
+            SqlSettings.defaults(),
+            budget,
+            broken::add);
   }
 
   @AfterEach

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.lockstep.sql.client.OrderedWrites;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ class PostgresRulesTest extends RulesContract {
   void aFunctionWithDynamicSqlCanBeDefinedButNotCalled() throws SQLException {
     run(
         "create function twice(int) returns int language sql as 'select $1 * 2'",
-        "create function dynamic() returns void language plpgsql as $$ begin execute 'select 1'; end $$");
+        "create function dynamic() returns void language plpgsql as $$ begin execute 'select 1'; perform 1; end $$");
 
     assertThat(rows("select twice(4)")).isEqualTo("8");
     refused("select dynamic()", "part of its text");
@@ -83,7 +84,7 @@ class PostgresRulesTest extends RulesContract {
         "insert into p1 values (1)");
     session.setAutoCommit(false);
     run("insert into c1 select id from p1");
-    other.execute(SqlStatement.of("delete from p1 where id = 1"));
+    OrderedWrites.execute(other, "delete from p1 where id = 1");
 
     fails("40001", session::commit);
     assertThat(rows("select * from c1")).isEmpty();
@@ -97,7 +98,7 @@ class PostgresRulesTest extends RulesContract {
         "insert into p2 values (1)");
     session.setAutoCommit(false);
     run("delete from p2 where id in (select id from p2)");
-    other.execute(SqlStatement.of("insert into c2 values (1)"));
+    OrderedWrites.execute(other, "insert into c2 values (1)");
 
     assertThatThrownBy(session::commit).isInstanceOf(SQLException.class);
     assertThat(rows("select * from p2")).isEqualTo("1");

@@ -2,6 +2,8 @@ package dev.lockstep.sql.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.sql.client.OrderedWrites;
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
@@ -51,10 +53,8 @@ abstract class RemediesContract extends SharedDatabase {
   }
 
   private void theOtherDeletesAndWritesTheSameRow() throws SQLException {
-    other.executeBatch(
-        List.of(
-            SqlStatement.of("delete from item where id = 2"),
-            SqlStatement.of("update item set name = name where id = 1")));
+    OrderedWrites.execute(
+        other, "delete from item where id = 2", "update item set name = name where id = 1");
   }
 
   @Test
@@ -70,7 +70,9 @@ abstract class RemediesContract extends SharedDatabase {
   @Test
   void generatedKeysTakeThePlaceOfCurrval() throws SQLException {
     run("create table copy (n int generated always as identity primary key, v int)");
-    refused("select currval('n')", "generated keys");
+    if (!cluster.client().has(Ability.COMMITTEE)) {
+      refused("select currval('n')", "generated keys");
+    }
     SqlResult result =
         session.execute(
             new SqlStatement(

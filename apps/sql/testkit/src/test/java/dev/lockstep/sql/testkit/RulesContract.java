@@ -3,6 +3,7 @@ package dev.lockstep.sql.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.sql.client.OrderedWrites;
 import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
@@ -122,7 +123,7 @@ abstract class RulesContract extends SharedDatabase {
     session.setAutoCommit(false);
     assertThat(rows("select v from hot")).isEqualTo("0");
     run("update hot set v = v where id in (select id from hot)");
-    other.execute(SqlStatement.of("update hot set v = 5 where id = 1"));
+    OrderedWrites.execute(other, "update hot set v = 5 where id = 1");
 
     fails("40001", session::commit);
   }
@@ -132,7 +133,7 @@ abstract class RulesContract extends SharedDatabase {
     run("create table total (id int primary key, v int)", "insert into total values (1, 0)");
     session.setAutoCommit(false);
     run("update total set v = v + 1 where id in (select id from total)");
-    other.execute(SqlStatement.of("update total set v = v + 5 where id = 1"));
+    OrderedWrites.execute(other, "update total set v = v + 5 where id = 1");
     session.setAutoCommit(true);
 
     assertThat(rows("select v from total")).isEqualTo("6");

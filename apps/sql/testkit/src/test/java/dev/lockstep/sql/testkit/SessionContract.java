@@ -3,6 +3,7 @@ package dev.lockstep.sql.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.sql.client.OrderedWrites;
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.client.SqlVariant;
@@ -149,7 +150,7 @@ abstract class SessionContract {
     one.setAutoCommit(false);
     assertThat(value(one, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
     run(one, "UPDATE t SET v = 11 WHERE id = 1");
-    run(two, "UPDATE t SET v = 12 WHERE id = 1");
+    OrderedWrites.execute(two, "UPDATE t SET v = 12 WHERE id = 1");
     assertState("40001", one::commit);
     assertThat(value(two, "SELECT v FROM t WHERE id = 1")).isEqualTo(12);
   }
@@ -163,7 +164,7 @@ abstract class SessionContract {
     two.commit();
     assertThat(run(one, "UPDATE t SET v = v + 2 WHERE id = 1").updateCount()).isEqualTo(1);
     two.setAutoCommit(true);
-    run(two, "UPDATE t SET v = v + 8 WHERE id = 1");
+    OrderedWrites.execute(two, "UPDATE t SET v = v + 8 WHERE id = 1");
     one.commit();
     assertThat(value(two, "SELECT v FROM t WHERE id = 1")).isEqualTo(21);
   }

@@ -2,6 +2,7 @@ package dev.lockstep.sql.wire;
 
 import dev.lockstep.sql.client.SqlSession;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,7 +48,8 @@ final class Backend implements AutoCloseable {
     catalogSession = database.client().openSession();
 
     transactions =
-        new Transactions(database.client().openSession(), settings, link, database.timeoutMillis());
+        new Transactions(
+            database.client().openSession(), settings, link, database.timeoutMillis(), processId);
     catalog = new Catalog(database, catalogSession, settings, transactions);
     statements =
         new Statements(database, link, settings, transactions, catalog, prepared, processId);
@@ -60,7 +62,7 @@ final class Backend implements AutoCloseable {
     settings.set(Settings.TIME_ZONE, catalog.zone(), false);
     ready();
     boolean awaitsSync = false;
-    for (FrontendMessage message = link.next(); message.type() != 'X'; message = link.next()) {
+    for (FrontendMessage message = next(); message.type() != 'X'; message = next()) {
       boolean endsRound =
           message.type() == 'S'
               || (!awaitsSync && (message.type() == 'Q' || message.type() == 'F'));
@@ -91,6 +93,20 @@ final class Backend implements AutoCloseable {
     settings.report(link);
     link.begin('Z').int8(transactions.status()).send();
     link.flush();
+    transactions.listening().setIdle(!transactions.isOpen());
+  }
+
+  private FrontendMessage next() throws IOException, SQLException {
+    try {
+      return link.nextWithin(
+          transactions.status() == 'I'
+              ? 0
+              : settings.millis("idle_in_transaction_session_timeout"));
+    } catch (SocketTimeoutException e) {
+      throw Errors.of("25P03", "terminating connection due to idle-in-transaction timeout");
+    } finally {
+      transactions.listening().setIdle(false);
+    }
   }
 
   private void handle(FrontendMessage message) throws IOException, SQLException {

@@ -82,6 +82,7 @@ final class CatalogQueries {
       }
     }
     return !Verbs.writes(sql)
+        && !Verbs.needsSession(sql)
         && (!tables.isEmpty()
             || IntStream.range(0, sql.size())
                 .anyMatch(

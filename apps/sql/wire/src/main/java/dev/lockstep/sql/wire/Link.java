@@ -23,6 +23,7 @@ import org.jspecify.annotations.NullMarked;
 final class Link {
   static final int STARTUP_BYTES_MAX = 10_000;
 
+  private final Socket socket;
   private final DataInputStream in;
   private final DataOutputStream out;
   private final List<FrontendMessage> ahead = new ArrayList<>();
@@ -30,6 +31,7 @@ final class Link {
   private Predicate<String> shown = severity -> true;
 
   Link(Socket socket) throws IOException {
+    this.socket = socket;
     in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
   }
@@ -75,6 +77,24 @@ final class Link {
       throw new EOFException();
     }
     return new FrontendMessage(type, ByteBuffer.wrap(body));
+  }
+
+  /**
+   * Like {@link #next}, but it throws {@link SocketTimeoutException} if no message begins within so
+   * long.
+   */
+  FrontendMessage nextWithin(int millis) throws IOException, SQLException {
+    if (millis > 0 && ahead.isEmpty()) {
+      socket.setSoTimeout(millis);
+      char type = (char) in.readUnsignedByte();
+      socket.setSoTimeout(0);
+      return read(type);
+    }
+    return next();
+  }
+
+  void close() throws IOException {
+    socket.close();
   }
 
   /** Declines TLS and GSSAPI encryption. */

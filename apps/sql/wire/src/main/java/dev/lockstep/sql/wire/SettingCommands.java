@@ -129,8 +129,49 @@ final class SettingCommands {
   }
 
   Result setConfig(Sql sql, List<Argument> arguments) throws SQLException {
+    return setConfigResult(setConfig(sql, sql.size() - 8, arguments));
+  }
+
+  /**
+   * Makes the calls of {@code set_config} on a timeout before the statement of which they are a
+   * part, and returns it without them.
+   */
+  Sql withTimeoutsSet(Sql sql, List<Argument> arguments) throws SQLException {
+    for (int at = 0; at < sql.size(); at++) {
+      if (setsTimeout(sql, at)) {
+        setConfig(sql, at, arguments);
+      }
+    }
+    return withoutTimeouts(sql);
+  }
+
+  static Sql withoutTimeouts(Sql given) throws SQLException {
+    Sql sql = given;
+    for (int at = sql.size() - 1; at >= 0; at--) {
+      if (setsTimeout(sql, at)) {
+        sql =
+            sql.replacing(
+                sql.startOfName(at),
+                at + 8,
+                "(SELECT " + sql.part(at + 4, at + 5).text() + "::text AS set_config)");
+      }
+    }
+    return sql;
+  }
+
+  private static boolean setsTimeout(Sql sql, int at) throws SQLException {
+    return sql.word(at).equals("SET_CONFIG")
+        && sql.is(at + 2, Sql.Kind.STRING)
+        && sql.value(at + 2).endsWith("_timeout")
+        && !sql.value(at + 2).contains(".")
+        && sql.has(at + 5, ",")
+        && sql.has(at + 7, ")");
+  }
+
+  /** Makes the call that begins at a token, and returns its value. */
+  private String setConfig(Sql sql, int call, List<Argument> arguments) throws SQLException {
     List<@Nullable String> values = new ArrayList<>();
-    for (int at = sql.size() - 6; at < sql.size(); at += 2) {
+    for (int at = call + 2; at < call + 8; at += 2) {
       values.add(
           sql.is(at, Sql.Kind.PARAMETER)
               ? arguments.get(sql.parameter(at)).text()
@@ -138,7 +179,7 @@ final class SettingCommands {
     }
     String name = String.valueOf(values.get(0));
     change(name, values.get(1), String.valueOf(values.get(2)).matches("(?i)t|true|on|1"));
-    return setConfigResult(settings.get(name));
+    return settings.get(name);
   }
 
   Result setConfigResult(String value) {

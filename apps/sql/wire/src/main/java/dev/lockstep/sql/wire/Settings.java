@@ -1,11 +1,14 @@
 package dev.lockstep.sql.wire;
 
 import dev.lockstep.sql.client.SqlClient;
+import dev.lockstep.sql.message.Ability;
+import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.SessionScope;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,7 +33,7 @@ final class Settings {
   private static final String ANY = "(?s).{0,1000}";
   private static final String TRUE = "on|true|yes|1";
   private static final String FALSE = "off|false|no|0";
-  private static final String LEVELS = "read (un)?committed|repeatable read";
+  private static final String LEVELS = "read (un)?committed|repeatable read|serializable";
   private static final String DURATION = "[0-9]{1,9} ?(ms|s|min|h)?";
 
   /** Those that only guide the planner, which is each replica's own affair. */
@@ -86,9 +89,9 @@ final class Settings {
           new Rule("xmloption", "content", "content", true),
           new Rule("default_tablespace", "", "", true),
           new Rule("default_table_access_method", "heap", "heap", true),
-          new Rule("lock_timeout", "0", DURATION, true),
+          new Rule("lock_timeout", "0", DURATION, false),
           new Rule("transaction_timeout", "0", "0", true),
-          new Rule("idle_in_transaction_session_timeout", "0", DURATION, true),
+          new Rule("idle_in_transaction_session_timeout", "0", DURATION, false),
           new Rule(ISOLATION, "", LEVELS, false),
           new Rule(DEFAULT_ISOLATION, SNAPSHOT, LEVELS, false),
           new Rule("default_transaction_deferrable", "off", TRUE + "|" + FALSE, true),
@@ -119,6 +122,8 @@ final class Settings {
   private final Map<String, String> initial;
   private final Map<String, String> reported = new HashMap<>();
   private final SqlClient client;
+  private final boolean hasSnapshotDefault;
+  private final Set<String> warnings = new LinkedHashSet<>();
   private State state;
 
   /** Applies the parameters of the startup message. Its user and database mean nothing. */
@@ -129,6 +134,7 @@ final class Settings {
     RULES.forEach(rule -> values.put(rule.name, rule.initial));
     values.putAll(database.facts());
     client = database.client();
+    hasSnapshotDefault = SNAPSHOT.equals(database.facts().get(DEFAULT_ISOLATION));
     state = new State(values, values);
     if (startup.getOrDefault("application_name", "").matches("pg_dump(all)?")) {
       throw Errors.unsupported(
@@ -197,6 +203,15 @@ final class Settings {
               + "\""
               + (rule.isFixed ? "; it is \"" + rule.initial + "\" on all replicas" : ""));
     }
+    if (given != null && hasNoEffect(rule.name, value.toLowerCase(Locale.ROOT))) {
+      warnings.add("\"" + rule.name + "\" has no effect in a replicated database");
+    }
+    if (value.equalsIgnoreCase("serializable")
+        && rule.accepted.equals(LEVELS)
+        && !client.has(Ability.COMMITTEE)) {
+      throw Errors.unsupported(
+          "SERIALIZABLE needs version 5 of the SQL rules; upgrade and start all replicas");
+    }
     if (!rule.isFixed) {
       String canonical = canonical(rule.name, value);
       Map<String, String> changed = with(state.current, name, canonical);
@@ -208,6 +223,26 @@ final class Settings {
                   ? state.lasting
                   : with(state.lasting, name, canonical));
     }
+  }
+
+  private boolean hasNoEffect(String name, String value) throws SQLException {
+    return switch (name) {
+      case "synchronous_commit" -> !value.matches(TRUE);
+      case "jit" -> value.matches(TRUE);
+      case "lock_timeout" -> !value.equals("0") && !client.has(Ability.COMMITTEE);
+      default -> TUNING.matcher(name).matches();
+    };
+  }
+
+  /**
+   * Where REPEATABLE READ is the database's default, programs rely on being begun anew unnoticed.
+   */
+  Isolation isolation() throws SQLException {
+    return switch (get(ISOLATION)) {
+      case SNAPSHOT -> hasSnapshotDefault ? Isolation.SNAPSHOT : Isolation.REPEATABLE_READ;
+      case "serializable" -> Isolation.SERIALIZABLE;
+      default -> Isolation.READ_COMMITTED;
+    };
   }
 
   private Optional<Rule> unlisted(String name) {
@@ -303,7 +338,7 @@ final class Settings {
             travelling.put(name, value);
           }
         });
-    if (client.rulesVersion() < 4) {
+    if (!client.has(Ability.SESSION_SCOPES)) {
       if (path.size() > 1
           || SessionScope.hasZone(travelling)
           || !Set.of("timezone").containsAll(travelling.keySet())) {
@@ -321,7 +356,13 @@ final class Settings {
 
   /** The lower of {@code statement_timeout} and the front's own limit. */
   int timeoutMillis(int most) throws SQLException {
-    String value = get("statement_timeout").toLowerCase(Locale.ROOT);
+    int millis = millis("statement_timeout");
+    return millis == 0 ? most : Math.min(most, millis);
+  }
+
+  /** The value of a setting that is a duration. */
+  int millis(String name) throws SQLException {
+    String value = get(name).toLowerCase(Locale.ROOT);
     long unit =
         value.endsWith("ms")
             ? 1
@@ -329,11 +370,15 @@ final class Settings {
                 ? 1000
                 : value.endsWith("min") ? 60_000 : value.endsWith("h") ? 3_600_000 : 1;
     long millis = value.equals("0") ? 0 : Long.parseLong(value.replaceAll("\\D", "")) * unit;
-    return (int) (millis == 0 ? most : Math.min(most, millis));
+    return (int) Math.min(Integer.MAX_VALUE, millis);
   }
 
-  /** Sends ParameterStatus for what has changed since the last call. */
+  /** Sends the warnings, and ParameterStatus for what has changed, since the last call. */
   void report(Link link) throws IOException, SQLException {
+    for (String warning : warnings) {
+      link.notice("WARNING", "01000", warning);
+    }
+    warnings.clear();
     for (String name : REPORTED) {
       String value = get(name);
       if (!value.equals(reported.put(name, value))) {

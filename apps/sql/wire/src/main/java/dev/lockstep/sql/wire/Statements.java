@@ -1,5 +1,6 @@
 package dev.lockstep.sql.wire;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlRows;
@@ -37,7 +38,10 @@ final class Statements {
           "DECLARE",
           "MOVE",
           "CLOSE",
+          "LISTEN",
           "UNLISTEN",
+          "NOTIFY",
+          "LOCK",
           "DO",
           "REFRESH");
 
@@ -92,7 +96,12 @@ final class Statements {
               sql.has(1, "TRANSACTION")
                   ? "two-phase commit is not possible in a replicated database"
                   : "PREPARE is not supported; let the driver prepare the statement");
-      case "UNLISTEN" -> Result.of("UNLISTEN");
+      case "LISTEN", "UNLISTEN" -> listen(sql);
+      case "NOTIFY" -> {
+        transactions.execute(Listening.notification(sql));
+        yield Result.of("NOTIFY");
+      }
+      case "LOCK" -> transactions.lock(sql);
       case "DO" -> new DoBlock(transactions, this::withoutArguments).run(sql);
       case "CREATE", "ALTER", "DROP", "COMMENT", "REFRESH" -> {
         Result substitute = new Substitutes(transactions, link, this::withoutArguments).run(sql);
@@ -109,6 +118,14 @@ final class Statements {
               ? settingCommands.setConfig(sql, arguments)
               : inGroup(sql, arguments);
     };
+  }
+
+  private Result listen(Sql sql) throws SQLException {
+    if (sql.has(0, "LISTEN") && !database.client().has(Ability.COMMITTEE)) {
+      throw Errors.unsupported(
+          "LISTEN needs version 5 of the SQL rules; upgrade and start all replicas");
+    }
+    return transactions.listening().change(sql);
   }
 
   private Result withoutArguments(Sql sql) throws IOException, SQLException {
@@ -140,17 +157,18 @@ final class Statements {
     return Result.of("SET CONSTRAINTS");
   }
 
-  private Result inGroup(Sql sql, List<Argument> arguments) throws SQLException {
+  private Result inGroup(Sql given, List<Argument> arguments) throws SQLException {
     for (String view : SESSION_VIEWS) {
-      if (sql.contains(view)) {
+      if (given.contains(view)) {
         throw Errors.unsupported(
             view.toLowerCase(Locale.ROOT)
                 + " shows one replica's own sessions, and not this connection");
       }
     }
-    if (sql.contains("WHERE CURRENT OF")) {
+    if (given.contains("WHERE CURRENT OF")) {
       throw Errors.unsupported("WHERE CURRENT OF is not supported; name the row by its key");
     }
+    Sql sql = Verbs.defines(given) ? given : settingCommands.withTimeoutsSet(given, arguments);
     SqlResult result =
         CatalogQueries.isOne(sql, database.catalogues())
             ? SqlResult.ofRows(catalog.query(bind(sql, arguments, true)))
@@ -195,7 +213,10 @@ final class Statements {
     } else if (sql.size() > 0 && !WITHOUT_ROWS.contains(sql.word(0)) && !Verbs.defines(sql)) {
       described =
           catalog.describe(
-              bind(sql, statement.withoutValues(), CatalogQueries.isOne(sql, database.catalogues()))
+              bind(
+                      SettingCommands.withoutTimeouts(sql),
+                      statement.withoutValues(),
+                      CatalogQueries.isOne(sql, database.catalogues()))
                   .sql());
       columns =
           described.columnsOrNull() == null ? null : catalog.columns(described.columnsOrNull());

@@ -35,10 +35,12 @@ final class Transactions implements AutoCloseable {
    * What a rollback returns to. The first mark is the start of the block, and the others are
    * savepoints.
    */
-  private record Mark(String name, String sessionName, Settings.State settings, long cursors) {}
+  private record Mark(
+      String name, String sessionName, Settings.State settings, long cursors, int listens) {}
 
   private final Settings settings;
   private final Cursors cursors = new Cursors();
+  private final Listening listening;
   private final Link link;
   private final int timeoutMillis;
   private final List<Mark> marks = new ArrayList<>();
@@ -50,13 +52,14 @@ final class Transactions implements AutoCloseable {
 
   private long savepoints;
 
-  Transactions(SqlSession session, Settings settings, Link link, int timeoutMillis)
+  Transactions(SqlSession session, Settings settings, Link link, int timeoutMillis, int processId)
       throws SQLException {
     session.useTransactionalDdl();
     this.session = session;
     this.settings = settings;
 
     this.link = link;
+    listening = new Listening(link, processId);
     this.timeoutMillis = timeoutMillis;
   }
 
@@ -71,6 +74,10 @@ final class Transactions implements AutoCloseable {
 
   boolean isReadOnly() throws SQLException {
     return readOnly != null ? readOnly : settings.get("default_transaction_read_only").equals("on");
+  }
+
+  Listening listening() {
+    return listening;
   }
 
   Cursors cursors() {
@@ -101,7 +108,7 @@ final class Transactions implements AutoCloseable {
   }
 
   static Optional<String> level(Sql sql) {
-    return Stream.of("REPEATABLE READ", "READ COMMITTED", "READ UNCOMMITTED")
+    return Stream.of("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED", "READ UNCOMMITTED")
         .filter(each -> sql.contains("LEVEL " + each))
         .findFirst();
   }
@@ -112,12 +119,9 @@ final class Transactions implements AutoCloseable {
    */
   static Optional<Boolean> accessMode(Sql sql, int from) throws SQLException {
     for (int at = from; at < sql.size(); at++) {
-      if (sql.has(at, "SERIALIZABLE")) {
-        throw Errors.unsupported(
-            "transactions work on snapshots, which is REPEATABLE READ and not SERIALIZABLE; lock the rows that must not change");
-      } else if (!sql.word(at)
+      if (!sql.word(at)
           .matches(
-              "WORK|TRANSACTION|ISOLATION|LEVEL|REPEATABLE|READ|(UN)?COMMITTED|WRITE|ONLY|NOT|DEFERRABLE|,")) {
+              "WORK|TRANSACTION|ISOLATION|LEVEL|SERIALIZABLE|REPEATABLE|READ|(UN)?COMMITTED|WRITE|ONLY|NOT|DEFERRABLE|,")) {
         throw sql.syntaxError(at);
       }
     }
@@ -144,7 +148,8 @@ final class Transactions implements AutoCloseable {
   }
 
   private Mark mark(String name) {
-    return new Mark(name, "s" + savepoints++, settings.state(), cursors.declared());
+    return new Mark(
+        name, "s" + savepoints++, settings.state(), cursors.declared(), listening.mark());
   }
 
   /** At the end of a query message, and at Sync. */
@@ -219,11 +224,13 @@ final class Transactions implements AutoCloseable {
       marks.clear();
       cursors.endTransaction();
     }
+    listening.commit(session);
   }
 
   private void returnTo(Mark mark) {
     settings.restore(mark.settings);
     cursors.closeAfter(mark.cursors);
+    listening.returnTo(mark.listens);
   }
 
   interface Work {
@@ -304,8 +311,9 @@ final class Transactions implements AutoCloseable {
     if (!session.isInTransaction()) {
       session.setAutoCommit(block == Block.NONE);
       session.setReadOnly(isReadOnly());
-      session.setReadCommitted(!settings.get(Settings.ISOLATION).equals(Settings.SNAPSHOT));
+      session.setIsolation(settings.isolation());
     }
+    session.setLockTimeoutMillis(settings.millis("lock_timeout"));
     // The session's timeout is for the statement, and must not cut the commit short.
     session.setTimeoutMillis(timeoutMillis);
     String wanted = settings.scope();
@@ -329,8 +337,32 @@ final class Transactions implements AutoCloseable {
     }
   }
 
-  /** Gives up the advisory locks, by taking a new session. */
+  /**
+   * {@code LOCK TABLE} takes the whole database, which is the only lock on tables that the group
+   * has.
+   */
+  Result lock(Sql sql) throws SQLException {
+    requireBlock("LOCK TABLE");
+    int first = sql.has(1, "TABLE") ? 2 : 1;
+    int end = first;
+    while (end < sql.size() && !sql.has(end, "IN") && !sql.has(end, "NOWAIT")) {
+      end++;
+    }
+    for (int from = first, to; from <= end; from = to + 1) {
+      for (to = from; to < end && !sql.has(to, ","); ) {
+        to++;
+      }
+      execute(SqlStatement.of("SELECT 1 FROM " + sql.part(from, to).text() + " WHERE false"));
+    }
+    if (!sql.has(end, "IN ACCESS SHARE")) {
+      ready().lockDatabase();
+    }
+    return Result.of("LOCK TABLE");
+  }
+
+  /** Gives up the advisory locks and the channels, by taking a new session. */
   void renewSession() throws SQLException {
+    listening.close();
     SqlSession old = session;
     session = old.client().openSession();
     session.useTransactionalDdl();
@@ -350,6 +382,7 @@ final class Transactions implements AutoCloseable {
 
   @Override
   public void close() throws SQLException {
+    listening.close();
     session.close();
   }
 }

@@ -2,6 +2,7 @@ package dev.lockstep.sql.wire;
 
 import java.sql.SQLException;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -44,9 +45,25 @@ final class Verbs {
         .anyMatch(sql::contains);
   }
 
-  /** Whether it is a call of an advisory lock function, which the session handles itself. */
+  /** Whether it calls a function whose value or effect belongs to its session. */
+  static boolean needsSession(Sql sql) {
+    return IntStream.range(0, sql.size())
+        .anyMatch(
+            at ->
+                sql.word(at + 1).equals("(")
+                    && sql.word(at)
+                        .matches("(CURR|LAST|NEXT)VAL|PG_NOTIFY|PG_(TRY_)?ADVISORY_\\w+"));
+  }
+
+  /**
+   * Whether it is nothing but a call of an advisory lock function with one key, which a session may
+   * handle itself.
+   */
   static boolean isAdvisory(Sql sql) {
-    return sql.has(0, "SELECT") && sql.word(1).matches("PG_(TRY_)?ADVISORY_\\w+");
+    return sql.has(0, "SELECT")
+        && sql.word(1).matches("PG_(TRY_)?ADVISORY_\\w+")
+        && sql.size() <= 5
+        && sql.has(sql.size() - 1, ")");
   }
 
   /** The command tag without its count. */

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.determinism;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.message.SqlParameter;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how statements are executed under versions 2 and 3 of the SQL rules, for one state of the
- * schema. {@link Planner} holds version 1, by which older logs are replayed. Safe for any number of
- * threads.
+ * schema. The package {@code version1} holds version 1, by which older logs are replayed. Safe for
+ * any number of threads.
  */
 @NullMarked
 public final class Analyzer {
@@ -52,7 +53,7 @@ public final class Analyzer {
   private static final Set<Trait> HARMLESS = EnumSet.of(Trait.TIME, Trait.WRITES, Trait.ROWS);
 
   /** What the analyzer needs to know of the database. */
-  public interface Source extends Planner.Tables {
+  public interface Source extends KnownTables {
     /** What the engine's function of this name does. */
     EngineControl.FunctionKind function(String name);
 
@@ -80,7 +81,7 @@ public final class Analyzer {
   private final StoredCode code;
   private final Numbering numbering;
   private final DefinitionRules definitions;
-  private final boolean version3;
+
   private final LockFinder locks;
   private final Proofs proofs;
   private final Map<Key, Analysis> cache = new ConcurrentHashMap<>();
@@ -92,20 +93,19 @@ public final class Analyzer {
       EngineControl control,
       List<TableInfo> tables,
       Source source,
-      boolean version3)
+      int rulesVersion)
       throws SQLException {
-    this.version3 = version3;
+
     proofs = new Proofs(source);
     this.dialect = dialect;
     this.source = source;
     schema = control.refresh(tables);
-    names = new Names(dialect, control, source, schema, tables, true, version3);
-    Names inDefinitions = new Names(dialect, control, source, schema, tables, false, version3);
+    names = new Names(dialect, control, source, schema, tables, true, rulesVersion);
+    Names inDefinitions = new Names(dialect, control, source, schema, tables, false, rulesVersion);
     locks = new LockFinder(dialect, schema, tables, source);
     code = new StoredCode(inDefinitions, schema, locks);
     numbering = new Numbering(source, names, schema, code, control.sequences().keySet());
-    definitions =
-        new DefinitionRules(inDefinitions, schema, code, source, version3, control.placedByOid());
+    definitions = new DefinitionRules(inDefinitions, schema, code, source, control.placedByOid());
   }
 
   /** The rules for statements whose kind is DEFINE. */
@@ -181,15 +181,15 @@ public final class Analyzer {
 
   /** One statement within the limits, without what follows its last token. */
   static Tokens checked(String given, Dialect dialect) throws RefusedSql {
-    if (given.length() > Planner.SQL_CHARACTERS_MAX) {
+    if (given.length() > Grammar.SQL_CHARACTERS_MAX) {
       throw new RefusedSql("54000", "the statement is longer than a million characters");
     }
     List<Token> all = Lexer.lenient(given);
-    if (Planner.says(all, "BEGIN", "ATOMIC") && all.get(0).is("CREATE")) {
+    if (Grammar.says(all, "BEGIN", "ATOMIC") && all.get(0).is("CREATE")) {
       throw new RefusedSql(
           "0A000", "BEGIN ATOMIC is not supported; write the function's body as AS $$ ... $$");
     }
-    List<Token> list = Planner.withoutEnd(all);
+    List<Token> list = Grammar.withoutEnd(all);
     if (list.isEmpty()) {
       throw new RefusedSql("42601", "the statement is empty");
     }
@@ -216,19 +216,19 @@ public final class Analyzer {
           "0A000",
           "the name " + EngineControl.OWN_SCHEMA + " is reserved for Lockstep's own objects");
     }
-    if (Planner.says(given.list(), "SKIP", "LOCKED")) {
+    if (!names.has(Ability.COMMITTEE) && Grammar.says(given.list(), "SKIP", "LOCKED")) {
       throw new RefusedSql(
           "0A000",
           "SKIP LOCKED is not possible in a replicated database, where each replica has other rows locked; leave it out, and run the transaction again after a conflict");
     }
     boolean setsConstraints =
-        names.isVersion4()
+        names.has(Ability.SCHEMA_LEASE)
             && given.is(0, "SET")
             && given.is(1, "CONSTRAINTS")
             && given.is(given.size() - 1, "IMMEDIATE", "DEFERRED")
             && (given.isName(2) && !given.is(2, "TO", "FROM"));
     StatementPolicy.Kind kind =
-        setsConstraints ? StatementPolicy.Kind.CHANGE : Planner.kind(given.list());
+        setsConstraints ? StatementPolicy.Kind.CHANGE : Grammar.kind(given.list());
     if (kind == StatementPolicy.Kind.DEFINE || setsConstraints) {
       Plan plan = new Plan(kind, given.sql(), List.of(), Plan.Order.NONE, List.of(), true, false);
       return new Analysis(
@@ -258,7 +258,7 @@ public final class Analyzer {
                   : write.withSeedPerRow(new Scan(tokens, names, inSchema).randomCalls));
     }
     if (write == null
-        && names.isVersion4()
+        && names.has(Ability.OPEN_ORDERS)
         && scan.traits.contains(Trait.CHANCE)
         && names.readsRows(tokens)) {
       traits.add(Trait.ORDERED);
@@ -290,24 +290,49 @@ public final class Analyzer {
     if (effects.refusal != null) {
       throw new RefusedSql("0A000", effects.refusal);
     }
-    if (scan.unordered != null && !names.isVersion4() && !effects.traits.contains(Trait.CATALOG)) {
+    if (effects.traits.contains(Trait.EXECUTES_LATER) && !isOneCall(tokens, scan)) {
+      throw new RefusedSql("0A000", StoredCode.CALL_ALONE);
+    }
+    if (scan.unordered != null
+        && !names.has(Ability.OPEN_ORDERS)
+        && !effects.traits.contains(Trait.CATALOG)) {
       throw new RefusedSql(
           "0A000",
           scan.unordered
               + " takes values in another order on each replica: say ORDER BY within its parentheses");
     }
     if (scan.traits.contains(Trait.CHANCE)
-        && !names.isVersion4()
+        && !names.has(Ability.OPEN_ORDERS)
         && !effects.traits.contains(Trait.WRITES)
         && names.readsRows(tokens)) {
       throw new RefusedSql(
           "0A000",
           "a query would give its random values to other rows on each replica; draw them in the application, or in a SELECT without FROM");
     }
-    if (version3) {
+    if (names.has(Ability.PROVED_STATEMENTS)) {
       effects.traits.remove(Trait.TIME_TEXT); // the resolved types decide
     }
     return effects;
+  }
+
+  private static boolean isOneCall(Tokens tokens, Scan scan) {
+    int open = tokens.is(2, ".") ? 4 : 2;
+    return tokens.is(0, "SELECT")
+        && tokens.is(open, "(")
+        && tokens.closing(open) == tokens.size() - 1
+        && scan.unstable.equals(List.of(open - 1))
+        && !scan.traits.contains(Trait.ROWS);
+  }
+
+  /**
+   * The tables that a definition may change for transactions that are using them, as {@link
+   * RowLock}s name them.
+   */
+  public Set<String> tablesChangedBy(String definition) throws RefusedSql {
+    Tokens tokens = Tokens.of(definition);
+    return tokens.is(0, "COMMENT") || (tokens.is(0, "CREATE") && !tokens.has("TRIGGER"))
+        ? Set.of()
+        : locks.tablesNamedIn(tokens);
   }
 
   /** A MERGE, changes within a query, or a change through a view. */
@@ -343,7 +368,10 @@ public final class Analyzer {
       throws RefusedSql {
     Set<Trait> traits = effects.traits;
     SingleWrite write = SingleWrite.of(tokens, inSchema, dialect, schema, source);
-    Locking locking = version3 ? locks.of(tokens, inSchema, write, effects.locks) : Locking.NONE;
+    Locking locking =
+        names.has(Ability.CHECKED_LOCKS)
+            ? locks.of(tokens, inSchema, write, effects.locks)
+            : Locking.NONE;
     boolean moves =
         locking.recorded()
             || traits.contains(Trait.WRITES)
@@ -364,13 +392,16 @@ public final class Analyzer {
     boolean draws = numbered == null || !numbered.ids().isEmpty();
     if (!draws || (numbered != null && Numbering.drawsLikeTheEngine(tokens, scan, numbered))) {
       trouble.remove(Trait.DRAWS);
+      if (names.has(Ability.COMMITTEE)) {
+        traits.add(Trait.COUNTED);
+      }
     }
     if (listed || !traits.contains(Trait.WRITES)) {
       trouble.remove(Trait.CHANCE);
     }
     boolean involved =
         mayFailByPlan(tokens, scan)
-            || (scan.castsTextToTime && !version3)
+            || (scan.castsTextToTime && !names.has(Ability.PROVED_STATEMENTS))
             || (write != null
                 && (write.hasQuery()
                     || write.cascadesFromManyRows()
@@ -386,7 +417,7 @@ public final class Analyzer {
     }
     Checksums checksums =
         dialect == Dialect.POSTGRESQL && numbered != null && write != null && !write.hasQuery()
-            ? new Checksums(numbered.sql(), write, locking, names.isVersion4())
+            ? new Checksums(numbered.sql(), write, locking, names.has(Ability.LOADABLE_ROWS))
             : null;
     String checksum =
         checksums == null || write == null || write.returnsRows()
@@ -411,12 +442,14 @@ public final class Analyzer {
         mode,
         Collections.unmodifiableSet(traits),
         listed,
-        !version3 && names.hasTimes(tokens),
+        !names.has(Ability.PROVED_STATEMENTS) && names.hasTimes(tokens),
         checksum,
         columns == null ? null : columns.stream().map(SqlColumn::label).toList(),
         locking,
-        version3 && listed ? checksums : null,
-        version3 && dialect == Dialect.POSTGRESQL && !compared ? Shape.of(tokens) : null);
+        names.has(Ability.CHECKED_LOCKS) && listed ? checksums : null,
+        names.has(Ability.PROVED_STATEMENTS) && dialect == Dialect.POSTGRESQL && !compared
+            ? Shape.of(tokens)
+            : null);
   }
 
   private @Nullable Plan numbered(

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /** Puts functions that stop in time where H2's own would fill the memory. */
-final class Bounds {
+public final class Bounds {
   /** Types whose values are filled up to their length. */
   private static final Set<String> FILLED = Set.of("CHAR", "CHARACTER", "NCHAR", "BINARY");
 
@@ -17,7 +17,7 @@ final class Bounds {
    *
    * @throws RefusedSql if a type fills values up to a length that is too much
    */
-  static String in(String sql, List<Token> tokens) throws RefusedSql {
+  public static String in(String sql, List<Token> tokens) throws RefusedSql {
     StringBuilder bounded = new StringBuilder();
     int copied = 0;
     for (int i = 0; i + 1 < tokens.size(); i++) {

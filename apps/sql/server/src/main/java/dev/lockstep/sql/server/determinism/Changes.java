@@ -10,13 +10,13 @@ import java.util.stream.Collectors;
  * compared of a change, so a value that each engine chose by itself would make all databases differ
  * unnoticed. Hence what is not understood is refused.
  */
-final class Changes {
+public final class Changes {
   private final List<Token> tokens;
   private final Dialect dialect;
   private final String schema;
-  private final Planner.Tables tables;
+  private final KnownTables tables;
 
-  Changes(List<Token> tokens, Dialect dialect, String schema, Planner.Tables tables) {
+  public Changes(List<Token> tokens, Dialect dialect, String schema, KnownTables tables) {
     this.tokens = tokens;
     this.dialect = dialect;
     this.schema = schema;
@@ -28,12 +28,12 @@ final class Changes {
    *
    * @param completionOrNull what is added to it, if it is an INSERT
    */
-  static void check(
+  public static void check(
       List<Token> tokens,
       Inserts.Completion completionOrNull,
       Dialect dialect,
       String schema,
-      Planner.Tables tables)
+      KnownTables tables)
       throws RefusedSql {
     Changes changes = new Changes(tokens, dialect, schema, tables);
     for (int i = 0; i < tokens.size(); i++) {

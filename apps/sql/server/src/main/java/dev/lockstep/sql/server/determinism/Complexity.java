@@ -8,7 +8,7 @@ import java.util.List;
  * How deep a statement is. Engines go through expressions by recursion: one that is too deep for
  * the stack of a thread would be an error at one replica and none at another.
  */
-final class Complexity {
+public final class Complexity {
   /** Parentheses, brackets and CASE within one another. */
   private static final int NESTING_MAX = 100;
 
@@ -22,7 +22,7 @@ final class Complexity {
    *
    * @throws RefusedSql {@code 54001}
    */
-  static void check(List<Token> tokens) throws RefusedSql {
+  public static void check(List<Token> tokens) throws RefusedSql {
     Deque<Integer> outer = new ArrayDeque<>();
     int inRow = 0;
     int inOuterRows = 0;

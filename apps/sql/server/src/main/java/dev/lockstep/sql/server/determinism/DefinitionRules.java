@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.determinism;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.TableInfo;
@@ -61,7 +62,7 @@ public final class DefinitionRules {
   private final StoredCode code;
   private final Analyzer.Source source;
   private final boolean postgres;
-  private final boolean version3;
+
   private final Map<String, String> placedByOid;
 
   /**
@@ -74,9 +75,8 @@ public final class DefinitionRules {
       DatabaseSchema schema,
       StoredCode code,
       Analyzer.Source source,
-      boolean version3,
       Map<String, String> placedByOid) {
-    this.version3 = version3;
+
     this.placedByOid = placedByOid;
     this.names = names;
     this.schema = schema;
@@ -93,7 +93,7 @@ public final class DefinitionRules {
   public Definition plan(String inSchema, String sql) throws RefusedSql {
     Tokens tokens = Tokens.of(sql);
     int object = objectAt(tokens);
-    if (version3) {
+    if (names.has(Ability.PROVED_STATEMENTS)) {
       checkPlacedByOid(tokens);
     }
     if (!tokens.is(0, "CREATE", "ALTER")) {
@@ -113,7 +113,7 @@ public final class DefinitionRules {
       Definitions.checkAllRowsAreChecked(head);
       Definitions.checkNothingIsHidden(head);
       checkChangingValues(tokens, object, query, scan);
-    } else if (IntStream.range(0, tokens.size()).anyMatch(i -> Planner.locks(tokens.list(), i))) {
+    } else if (IntStream.range(0, tokens.size()).anyMatch(i -> Grammar.locks(tokens.list(), i))) {
       throw refused("a view locks no rows; say FOR UPDATE where it is read");
     }
     Tokens rewritten = Tokens.of(scan.rewritten());
@@ -123,7 +123,7 @@ public final class DefinitionRules {
     TableInfo altered = tokens.is(0, "ALTER") ? alteredTable(tokens, inSchema) : null;
     List<Obstacle> obstacles =
         altered == null ? new ArrayList<>() : obstacles(tokens, scan, altered);
-    if (!postgres || !version3) {
+    if (!postgres || !names.has(Ability.PROVED_STATEMENTS)) {
       return new Definition(
           rewritten.sql(),
           Stream.ofNullable(postgres ? TimeTexts.probe(rewritten) : null).toList(),
@@ -164,7 +164,7 @@ public final class DefinitionRules {
   /** Checks the text for the engine that a checkpoint holds, which may be forged. */
   public void checkStored(String sql) throws RefusedSql {
     Tokens tokens = Analyzer.checked(sql, names.dialect());
-    if (Planner.kind(tokens.list()) != StatementPolicy.Kind.DEFINE) {
+    if (Grammar.kind(tokens.list()) != StatementPolicy.Kind.DEFINE) {
       throw refused("one of its definitions is none");
     }
     boolean evaluates = !tokens.is(objectAt(tokens), CODE) && tokens.is(0, "CREATE", "ALTER");
@@ -275,6 +275,9 @@ public final class DefinitionRules {
     String body = quoted.substring(quote.length(), quoted.length() - quote.length());
     String rewritten =
         new Scan(Tokens.of(dollars ? body : body.replace("''", "'")), names, "").rewritten();
+    if (names.has(Ability.COMMITTEE)) {
+      rewritten = FunctionBodies.rewritten(Tokens.of(rewritten), names);
+    }
     return quote + (dollars ? rewritten : rewritten.replace("'", "''")) + quote;
   }
 
@@ -289,7 +292,7 @@ public final class DefinitionRules {
       }
     }
     List<Integer> unstable = new ArrayList<>(scan.unstable);
-    if (version3) {
+    if (names.has(Ability.PROVED_STATEMENTS)) {
       unstable.addAll(scan.localOnH2);
     }
     for (int at : unstable) {
@@ -410,7 +413,7 @@ public final class DefinitionRules {
   private @Nullable TableInfo alteredTable(Tokens tokens, String inSchema) {
     int at = tokens.is(2, "IF") ? 4 : 2;
     at += tokens.is(at, "ONLY") ? 1 : 0;
-    if (version3) {
+    if (names.has(Ability.PROVED_STATEMENTS)) {
       at += tokens.is(at, "(") ? 1 : 0;
       at += tokens.is(at + 1, ".") && tokens.is(at + 3, ".") ? 2 : 0; // the database's name
     }

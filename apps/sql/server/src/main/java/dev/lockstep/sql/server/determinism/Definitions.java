@@ -30,7 +30,7 @@ public final class Definitions {
           "NULLS");
 
   /** Where the query begins that fills a new table; behind the end if there is none. */
-  static int queryAt(List<Token> tokens) {
+  public static int queryAt(List<Token> tokens) {
     boolean makes = tokens.get(0).is("CREATE");
     boolean table = false;
     for (int i = 1; makes && i + 1 < tokens.size(); i++) {
@@ -72,13 +72,13 @@ public final class Definitions {
   /**
    * Where {@code WITH [NO] DATA} follows the query of a new table; behind the end if it does not.
    */
-  static int dataAt(List<Token> tokens) {
+  public static int dataAt(List<Token> tokens) {
     int size = tokens.size();
     int with = tokens.get(size - 2).is("NO") ? size - 3 : size - 2;
     return tokens.get(size - 1).is("DATA") && tokens.get(with).is("WITH") ? with : size;
   }
 
-  static void check(List<Token> tokens, Dialect dialect, String schema) throws RefusedSql {
+  public static void check(List<Token> tokens, Dialect dialect, String schema) throws RefusedSql {
     String first = tokens.get(0).upper();
     String second = tokens.size() > 1 ? tokens.get(1).upper() : "";
     if (first.equals("TRUNCATE")) {
@@ -182,7 +182,7 @@ public final class Definitions {
     boolean isView = tokens.get(1).is("VIEW") || tokens.get(1).is("OR");
     for (int i = 2; i < tokens.size(); i++) {
       Token token = tokens.get(i);
-      if (isView && Planner.locks(tokens, i)) {
+      if (isView && Grammar.locks(tokens, i)) {
         throw new RefusedSql("0A000", "a view locks no rows; say FOR UPDATE where it is read");
       }
       if (!isView && token.depth() > 0 && (token.is("SELECT") || token.is("TABLE"))) {

@@ -25,7 +25,7 @@ import net.sf.jsqlparser.statement.select.PlainSelect;
  * others by their keys, and holds no rows on its way: it takes time in proportion to what somebody
  * has stored, and little memory. Any other may take both without end, however short it is.
  */
-final class Extent {
+public final class Extent {
   /**
    * Bars and commas between texts that one statement puts together; each text may be as long as one
    * can be.
@@ -57,8 +57,8 @@ final class Extent {
   private Extent() {}
 
   /** Whether a statement that reads or changes rows is limited. */
-  static boolean isLimited(
-      String sql, List<Token> tokens, Dialect dialect, String schema, Planner.Tables tables)
+  public static boolean isLimited(
+      String sql, List<Token> tokens, Dialect dialect, String schema, KnownTables tables)
       throws RefusedSql {
     int query = -1;
     int parts = 0;
@@ -122,7 +122,7 @@ final class Extent {
   }
 
   private static boolean isLimited(
-      PlainSelect select, Dialect dialect, String schema, Planner.Tables tables) {
+      PlainSelect select, Dialect dialect, String schema, KnownTables tables) {
     List<FromItem> items = new ArrayList<>();
     List<Expression> conditions = new ArrayList<>();
     split(select.getWhere(), conditions);
@@ -159,7 +159,7 @@ final class Extent {
     }
   }
 
-  private static Source source(Table table, Dialect dialect, String schema, Planner.Tables tables) {
+  private static Source source(Table table, Dialect dialect, String schema, KnownTables tables) {
     TableInfo info =
         tables.findOrNull(
             table.getSchemaName() == null

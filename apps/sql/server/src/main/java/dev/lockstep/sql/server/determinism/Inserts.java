@@ -13,16 +13,16 @@ import java.util.Set;
  * Gives an INSERT the values that the engine would choose by itself: of identity columns, and of
  * defaults such as CURRENT_TIMESTAMP.
  */
-final class Inserts {
+public final class Inserts {
   private Inserts() {}
 
   /** Writes the expression of a default. */
-  interface Expressions {
+  public interface Expressions {
     void write(Rewriter into, String expression, String schema) throws RefusedSql;
   }
 
   /** What is added to an INSERT, and where. */
-  static final class Completion {
+  public static final class Completion {
     private final String schema;
     private final String table;
 
@@ -54,7 +54,7 @@ final class Inserts {
       positions.put(token, position);
     }
 
-    void before(int token, Rewriter rewriter, Expressions expressions) throws RefusedSql {
+    public void before(int token, Rewriter rewriter, Expressions expressions) throws RefusedSql {
       List<Addition> here = additions.get(token);
       if (here == null) {
         return;
@@ -82,11 +82,11 @@ final class Inserts {
       return understood.contains(token);
     }
 
-    boolean replaces(int token) {
+    public boolean replaces(int token) {
       return replaced.containsKey(token);
     }
 
-    void replace(int token, Rewriter rewriter, Expressions expressions) throws RefusedSql {
+    public void replace(int token, Rewriter rewriter, Expressions expressions) throws RefusedSql {
       write(replaced.get(token), rewriter, expressions);
     }
 
@@ -139,7 +139,7 @@ final class Inserts {
 
   /** The table whose name begins at this token. */
   static Target target(
-      List<Token> tokens, int at, Dialect dialect, String schema, Planner.Tables tables) {
+      List<Token> tokens, int at, Dialect dialect, String schema, KnownTables tables) {
     List<String> parts = new ArrayList<>();
     int next = Math.min(at, tokens.size());
     for (int i = at; i < tokens.size() && tokens.get(i).isName(); i += 2) {
@@ -181,8 +181,8 @@ final class Inserts {
   }
 
   /** What must be added; null for nothing. */
-  static Completion complete(
-      List<Token> tokens, Dialect dialect, String schema, Planner.Tables tables) throws RefusedSql {
+  public static Completion complete(
+      List<Token> tokens, Dialect dialect, String schema, KnownTables tables) throws RefusedSql {
     if (tokens.size() < 3 || !tokens.get(1).is("INTO")) {
       return null;
     }

@@ -8,7 +8,7 @@ import java.util.List;
  * Cuts a statement into tokens. Comments are left out. It never guesses: what it cannot follow to
  * its end is refused, since a function's name could hide in it.
  */
-final class Lexer {
+public final class Lexer {
   private final String sql;
   private final List<Token> tokens = new ArrayList<>();
   private int at;
@@ -26,7 +26,7 @@ final class Lexer {
    *
    * @throws RefusedSql if a string, a name, a comment or a parenthesis does not end
    */
-  static List<Token> tokens(String sql) throws RefusedSql {
+  public static List<Token> tokens(String sql) throws RefusedSql {
     Lexer lexer = new Lexer(sql, false);
     lexer.run();
     return lexer.tokens;
@@ -95,7 +95,7 @@ final class Lexer {
   }
 
   /** Refuses what this engine would cut elsewhere than it was cut here. */
-  static void checkFor(Dialect dialect, List<Token> tokens) throws RefusedSql {
+  public static void checkFor(Dialect dialect, List<Token> tokens) throws RefusedSql {
     Token last = null;
     for (Token token : tokens) {
       if (token.kind() == Token.Kind.STRING) {

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.determinism;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.TableInfo;
@@ -97,7 +98,7 @@ final class Limits {
     end = tokens.is(end, "CONFLICT") ? end - 1 : end;
     if (select >= end
         || tokens.find(select, end, depth, "TIES") < end
-        || (names.isVersion4() && !scansOnlyTables(select, end))) {
+        || (names.has(Ability.OPEN_ORDERS) && !scansOnlyTables(select, end))) {
       open = true;
       return;
     }
@@ -136,7 +137,7 @@ final class Limits {
    * @param end behind its WHERE clause
    */
   static List<String> keyOfOnlyTable(
-      Tokens tokens, int select, int end, String schema, Dialect dialect, Planner.Tables tables) {
+      Tokens tokens, int select, int end, String schema, Dialect dialect, KnownTables tables) {
     int depth = tokens.get(select).depth();
     int from = tokens.find(select, end, depth, "FROM");
     Inserts.Target target = Inserts.target(tokens.list(), from + 1, dialect, schema, tables);

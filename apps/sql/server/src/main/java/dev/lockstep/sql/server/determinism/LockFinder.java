@@ -27,14 +27,14 @@ final class LockFinder {
 
   private final Dialect dialect;
   private final DatabaseSchema schema;
-  private final Planner.Tables tables;
+  private final KnownTables tables;
   private final LockTargets targets;
   private final Map<String, List<TableInfo>> byName;
 
   /** A table in a FROM clause, and the name by which columns refer to it. */
   private record Item(TableInfo table, int first, int last) {}
 
-  LockFinder(Dialect dialect, DatabaseSchema schema, List<TableInfo> all, Planner.Tables tables) {
+  LockFinder(Dialect dialect, DatabaseSchema schema, List<TableInfo> all, KnownTables tables) {
     this.dialect = dialect;
     this.schema = schema;
     this.tables = tables;
@@ -79,6 +79,22 @@ final class LockFinder {
           new HashSet<>());
     }
     return locks;
+  }
+
+  /** With {@code CASCADE}, all. */
+  Set<String> tablesNamedIn(Tokens tokens) {
+    Set<RowLock> locks = new HashSet<>();
+    addNamed(tokens.list(), RowLock.Mode.WRITE, locks, new HashSet<>());
+    if (tokens.is(tokens.size() - 1, "CASCADE")
+        && !tokens.is(tokens.size() - 2, "DELETE", "UPDATE")) {
+      byName
+          .values()
+          .forEach(
+              all ->
+                  all.forEach(
+                      table -> locks.add(targets.whole(table.qualified(), RowLock.Mode.WRITE))));
+    }
+    return locks.stream().map(RowLock::table).collect(Collectors.toSet());
   }
 
   private void addNamed(

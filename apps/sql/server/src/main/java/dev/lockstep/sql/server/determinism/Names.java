@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.determinism;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.Dialect;
@@ -31,7 +32,7 @@ final class Names {
   private final Analyzer.Source source;
   private final DatabaseSchema schema;
   private final boolean checksPseudoColumns;
-  private final boolean version3;
+  private final int rulesVersion;
   private final Set<String> columns = new HashSet<>();
   private final Set<String> inexact = new HashSet<>();
   private final Set<String> texts = new HashSet<>();
@@ -48,13 +49,13 @@ final class Names {
       DatabaseSchema schema,
       List<TableInfo> all,
       boolean checksPseudoColumns,
-      boolean version3) {
+      int rulesVersion) {
     this.dialect = dialect;
     this.control = control;
     this.source = source;
     this.schema = schema;
     this.checksPseudoColumns = checksPseudoColumns;
-    this.version3 = version3;
+    this.rulesVersion = rulesVersion;
     for (TableInfo table : all) {
       tables.add(table.name());
       for (TableInfo.Column column : table.columns()) {
@@ -80,13 +81,14 @@ final class Names {
     return checksPseudoColumns;
   }
 
-  boolean isVersion3() {
-    return version3;
-  }
-
-  /** See {@link EngineControl#isVersion4}. */
-  boolean isVersion4() {
-    return control.isVersion4();
+  /**
+   * A checkpoint's definitions are repeated with the engine's objects of its version, before the
+   * analysis follows that.
+   */
+  boolean has(Ability ability) {
+    return ability.isIn(
+        Math.max(rulesVersion, control.isVersion5() ? 5 : control.isVersion4() ? 4 : 0),
+        dialect == Dialect.POSTGRESQL);
   }
 
   boolean affectsRows(String scope) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * beforehand how many it draws. Such a statement need not take turns at the engine's sequences.
  */
 @NullMarked
-final class Numbering implements Planner.Tables {
+final class Numbering implements KnownTables {
   private final Analyzer.Source source;
   private final Names names;
   private final Set<String> sequences;
@@ -89,7 +89,7 @@ final class Numbering implements Planner.Tables {
         order,
         List.of(),
         limited,
-        Planner.says(tokens.list(), "DO", "NOTHING"));
+        Grammar.says(tokens.list(), "DO", "NOTHING"));
   }
 
   /** The plan with parameters for all that it draws; null if their number is not known. */

@@ -23,7 +23,7 @@ import net.sf.jsqlparser.statement.select.Select;
  * replica unless the order is total. Queries get the rest of an order; in changes and within other
  * queries only an order by the primary key will do.
  */
-final class Orders {
+public final class Orders {
   private static final int PARSED_CHARACTERS_MAX = 20_000;
   private static final int PARSED_DEPTH_MAX = 8;
 
@@ -34,15 +34,10 @@ final class Orders {
    *
    * @param sql the statement, with more order if it needed it
    */
-  record Result(String sql, Plan.Order order) {}
+  public record Result(String sql, Plan.Order order) {}
 
-  static Result check(
-      String sql,
-      List<Token> tokens,
-      Kind kind,
-      Dialect dialect,
-      String schema,
-      Planner.Tables tables)
+  public static Result check(
+      String sql, List<Token> tokens, Kind kind, Dialect dialect, String schema, KnownTables tables)
       throws RefusedSql {
     boolean isQuery = tokens.get(0).is("SELECT") || tokens.get(0).is("WITH") && kind == Kind.READ;
     int limit = -1;
@@ -115,12 +110,7 @@ final class Orders {
 
   /** Whether a limit belongs to a query of one table, in parentheses, ordered by its key. */
   private static boolean isOrderedByKey(
-      String sql,
-      List<Token> tokens,
-      int limit,
-      Dialect dialect,
-      String schema,
-      Planner.Tables tables)
+      String sql, List<Token> tokens, int limit, Dialect dialect, String schema, KnownTables tables)
       throws RefusedSql {
     int depth = tokens.get(limit).depth();
     if (depth == 0) {
@@ -137,8 +127,7 @@ final class Orders {
   }
 
   /** Whether the query reads one table and is ordered by all columns of its primary key. */
-  static boolean coversKey(
-      PlainSelect select, Dialect dialect, String schema, Planner.Tables tables) {
+  static boolean coversKey(PlainSelect select, Dialect dialect, String schema, KnownTables tables) {
     if (!(select.getFromItem() instanceof Table from)
         || select.getJoins() != null && !select.getJoins().isEmpty()
         || select.getGroupBy() != null
@@ -173,8 +162,8 @@ final class Orders {
   }
 
   /** Orders by all columns behind what it is ordered by: rows that stay are equal. */
-  private static String completed(
-      String sql, List<Token> tokens, String schema, Planner.Tables tables) throws RefusedSql {
+  private static String completed(String sql, List<Token> tokens, String schema, KnownTables tables)
+      throws RefusedSql {
     int columns = tables.resultColumns(schema, sql);
     StringBuilder all = new StringBuilder();
     for (int i = 1; i <= columns; i++) {

@@ -60,7 +60,7 @@ public record Plan(
    * @param keys what they are ordered by: names of columns as written, or their positions
    */
   public record Order(boolean total, List<String> keys) {
-    static final Order NONE = new Order(false, List.of());
+    public static final Order NONE = new Order(false, List.of());
 
     public Order {
       keys = List.copyOf(keys);

@@ -8,7 +8,7 @@ public final class RefusedSql extends Exception {
 
   private final String sqlState;
 
-  RefusedSql(String sqlState, String message) {
+  public RefusedSql(String sqlState, String message) {
     super(message, null, false, false);
     this.sqlState = sqlState;
   }

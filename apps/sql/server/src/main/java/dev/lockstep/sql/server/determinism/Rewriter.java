@@ -10,7 +10,7 @@ import java.util.UUID;
  * Replaces pieces of a statement and keeps account of its parameters. Pieces are replaced from left
  * to right.
  */
-final class Rewriter {
+public final class Rewriter {
   private final String sql;
   private final StringBuilder out = new StringBuilder();
   private final List<Plan.Source> sources = new ArrayList<>();
@@ -18,32 +18,32 @@ final class Rewriter {
   private int copied;
   private int given;
 
-  Rewriter(String sql) {
+  public Rewriter(String sql) {
     this.sql = sql;
   }
 
   /** Everything up to this position is as it was, but for parameters, which are counted. */
-  void copyTo(int position) {
+  public void copyTo(int position) {
     out.append(sql, copied, position);
     copied = position;
   }
 
   /** What was there from the last position to this one is left out. */
-  void skipTo(int position) {
+  public void skipTo(int position) {
     copied = position;
   }
 
-  void append(String text) {
+  public void append(String text) {
     out.append(text);
   }
 
   /** A parameter of the application was copied. */
-  void countGiven() {
+  public void countGiven() {
     sources.add(new Plan.Source.Given(given++));
   }
 
   /** Puts a value of the transaction here. */
-  void draw(Action action, int digits) {
+  public void draw(Action action, int digits) {
     out.append(
         switch (action) {
           case TIMESTAMP_ZONED -> "CAST(? AS TIMESTAMP WITH TIME ZONE)";
@@ -59,26 +59,26 @@ final class Rewriter {
   }
 
   /** Puts a reserved value here. */
-  void reserve(String source) {
+  public void reserve(String source) {
     out.append("CAST(? AS BIGINT)");
     sources.add(new Plan.Source.Reserved(ids.size()));
     ids.add(source);
   }
 
-  String text() {
+  public String text() {
     return out.toString();
   }
 
-  List<Plan.Source> sources() {
+  public List<Plan.Source> sources() {
     return sources;
   }
 
-  List<String> ids() {
+  public List<String> ids() {
     return ids;
   }
 
   /** A volatile function that stands in a statement, and how far it reaches. */
-  record Found(FunctionPolicy policy, int first, int last, int digits, String sequence) {}
+  public record Found(FunctionPolicy policy, int first, int last, int digits, String sequence) {}
 
   /**
    * Whether a volatile function begins at this token.
@@ -86,7 +86,7 @@ final class Rewriter {
    * @return null if not
    * @throws RefusedSql if it has arguments that are not understood
    */
-  static Found findOrNull(List<Token> tokens, int at, Dialect dialect, String schema)
+  public static Found findOrNull(List<Token> tokens, int at, Dialect dialect, String schema)
       throws RefusedSql {
     Token token = tokens.get(at);
     if (!token.isName()) {

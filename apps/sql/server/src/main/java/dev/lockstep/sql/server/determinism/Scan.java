@@ -1,9 +1,11 @@
 package dev.lockstep.sql.server.determinism;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.EngineControl;
+import dev.lockstep.sql.server.engine.PostgresSessionFunctions;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -80,6 +82,9 @@ final class Scan {
 
   /** Where it calls built-in functions. */
   final List<Integer> builtIns = new ArrayList<>();
+
+  /** Whether it calls a built-in function that only works once the text is rewritten. */
+  boolean callsReplaced;
 
   /** Why it cannot be executed. */
   @Nullable String refusal;
@@ -193,6 +198,9 @@ final class Scan {
     if (tokens.is(at, "OVER")) {
       traits.add(Trait.ORDERED);
     }
+    if (names.has(Ability.COMMITTEE) && tokens.is(at, "SKIP") && tokens.is(at + 1, "LOCKED")) {
+      traits.addAll(List.of(Trait.SKIPS, Trait.SESSION));
+    }
     castsTextToTime |= postgres && TimeTexts.isCastOfValue(tokens, at) && mayBeText(at - 2);
     if (names.isView(name) || (qualified && !column && names.isRoutine(name))) {
       routines.add(name);
@@ -246,7 +254,11 @@ final class Scan {
     }
     combinesRows |= tokens.is(at, "DISTINCT", "UNION", "INTERSECT", "EXCEPT");
     FunctionPolicy policy = CALLED.get(upper);
-    if (qualifier.equals(EngineControl.OWN_SCHEMA)
+    if (names.has(Ability.COMMITTEE) && needsSession(first, at, qualifier)) {
+      traits.add(Trait.SESSION);
+      changingValues.add(at);
+      unstable.add(at);
+    } else if (qualifier.equals(EngineControl.OWN_SCHEMA)
         || (qualifier + "." + name).equals(EngineControl.H2_UUID)) {
       changing(at, upper.contains("RANDOM") || upper.contains("UUID") ? Trait.CHANCE : Trait.TIME);
     } else if (!qualifier.isEmpty() && !qualifier.equals("pg_catalog")) {
@@ -254,7 +266,9 @@ final class Scan {
         replace(
             first, at, FunctionPolicy.Action.UUID, ""); // as dumps name the extension's function
       }
-    } else if (names.isVersion4() && upper.equals("CURRENT_SETTING") && namesOwnSetting(at + 2)) {
+    } else if (names.has(Ability.SESSION_SCOPES)
+        && upper.equals("CURRENT_SETTING")
+        && namesOwnSetting(at + 2)) {
       edits.add(tokens.replace(first, at, EngineControl.OWN_SCHEMA + ".current_setting"));
       changingValues.add(at);
     } else if (upper.equals("NEXTVAL")) {
@@ -268,6 +282,27 @@ final class Scan {
     } else {
       builtIn(at, upper, policy);
     }
+  }
+
+  private boolean needsSession(int first, int at, String qualifier) {
+    String name = stored(at);
+    if (qualifier.equals(EngineControl.OWN_SCHEMA)) {
+      if (name.equals(PostgresSessionFunctions.EXECUTE_LATER)) {
+        traits.add(Trait.EXECUTES_LATER);
+        return true;
+      }
+      return PostgresSessionFunctions.replaces(name);
+    } else if (!qualifier.isEmpty() && !qualifier.equals("pg_catalog")) {
+      return false;
+    } else if (PostgresSessionFunctions.replaces(name)) {
+      edits.add(tokens.replace(first, at, EngineControl.OWN_SCHEMA + "." + name));
+      callsReplaced = true;
+      return true;
+    } else if (name.equals("currval") || name.equals("lastval")) {
+      traits.add(Trait.RECALLS);
+      return true;
+    }
+    return false;
   }
 
   private boolean namesOwnSetting(int at) {
@@ -311,7 +346,7 @@ final class Scan {
   private void builtIn(int at, String upper, @Nullable FunctionPolicy policy) {
     EngineControl.FunctionKind kind = names.function(stored(at));
     String name = tokens.get(at).text();
-    if (names.isVersion3() && ADVISORY.matcher(upper).matches()) {
+    if (names.has(Ability.CHECKED_LOCKS) && ADVISORY.matcher(upper).matches()) {
       refuse(
           "this use of " + name,
           "advisory locks are exclusive, and each call is a statement of its own with one integer, such as SELECT pg_advisory_lock(?)");

@@ -35,8 +35,7 @@ final class SingleWrite {
   }
 
   /** Where the name of each table begins that a statement writes. */
-  static List<Integer> targets(
-      Tokens tokens, Dialect dialect, String schema, Planner.Tables tables) {
+  static List<Integer> targets(Tokens tokens, Dialect dialect, String schema, KnownTables tables) {
     Changes changes = new Changes(tokens.list(), dialect, schema, tables);
     return IntStream.range(0, tokens.size())
         .map(changes::targetAt)
@@ -47,11 +46,7 @@ final class SingleWrite {
 
   /** Null if the statement has another form. */
   static @Nullable SingleWrite of(
-      Tokens tokens,
-      String inSchema,
-      Dialect dialect,
-      DatabaseSchema schema,
-      Planner.Tables tables) {
+      Tokens tokens, String inSchema, Dialect dialect, DatabaseSchema schema, KnownTables tables) {
     List<Integer> targets = targets(tokens, dialect, inSchema, tables);
     if (!tokens.is(0, "INSERT", "UPDATE", "DELETE") || targets.size() != 1 || targets.get(0) > 3) {
       return null;
@@ -213,7 +208,7 @@ final class SingleWrite {
   }
 
   /** The statement with the query of an INSERT in the order of its table's key, if it has none. */
-  String withOrderedSource(String inSchema, Planner.Tables tables) {
+  String withOrderedSource(String inSchema, KnownTables tables) {
     int select = find("SELECT");
     int end = find("RETURNING", "CONFLICT");
     end = tokens.is(end, "CONFLICT") ? end - 1 : end;

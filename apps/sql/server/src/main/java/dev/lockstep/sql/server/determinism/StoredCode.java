@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /** What views, functions, triggers and defaults do, including all that they use in turn. */
 @NullMarked
 final class StoredCode {
+  static final String CALL_ALONE =
+      "a function that ends with EXECUTE can only be called by a statement of its own, such as SELECT f(?)";
+
   private static final String[] STATEMENT_STARTS = {";", "BEGIN", "THEN", "ELSE", "LOOP"};
 
   /** Statements whose effects are not rows, and so would not reach the other replicas. */
@@ -72,7 +75,7 @@ final class StoredCode {
       news = false;
       for (Map.Entry<String, Set<String>> each : uses.entrySet()) {
         for (String used : each.getValue()) {
-          news |= routine(each.getKey()).add(routine(used));
+          news |= routine(each.getKey()).add(nested(routine(used)));
         }
       }
     }
@@ -95,6 +98,9 @@ final class StoredCode {
         effects.locks.addAll(locks.wholeTables(tokens));
         effects.traits.addAll(scan.traits);
         String refusal = scan.refusal == null && !view ? unrecordedStatement(tokens) : scan.refusal;
+        if (scan.callsReplaced) {
+          refusal = "it was defined under earlier SQL rules; define it again";
+        }
         if (refusal != null) {
           effects.refusal = name + " cannot be used, because " + refusal;
         }
@@ -132,6 +138,16 @@ final class StoredCode {
     return null;
   }
 
+  /** What is not the last thing that a statement does. */
+  private static Effects nested(Effects effects) {
+    if (!effects.traits.contains(Trait.EXECUTES_LATER)) {
+      return effects;
+    }
+    Effects refused = new Effects();
+    refused.refusal = CALL_ALONE;
+    return refused;
+  }
+
   /** A trigger may call a built-in function, which is not listed. */
   private Effects routine(String name) {
     Effects known = routines.get(name);
@@ -155,7 +171,7 @@ final class StoredCode {
     Effects effects = new Effects();
     try {
       Tokens tokens = Tokens.of(expression.sql());
-      effects = of(new Scan(tokens, names, ""));
+      effects = nested(of(new Scan(tokens, names, "")));
       if (!TimeTexts.namesType(tokens)) {
         effects.traits.remove(Trait.TIME_TEXT);
       }
@@ -172,7 +188,7 @@ final class StoredCode {
   private Effects ofTriggers(String table) {
     Effects effects = new Effects();
     for (String function : schema.triggers().getOrDefault(table, Set.of())) {
-      effects.add(routine(function));
+      effects.add(nested(routine(function)));
       effects.traits.add(Trait.CODE);
     }
     return effects;

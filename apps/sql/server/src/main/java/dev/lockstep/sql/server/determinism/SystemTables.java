@@ -3,11 +3,11 @@ package dev.lockstep.sql.server.determinism;
 import java.util.Locale;
 
 /** The tables in which a database describes itself: some of it is another thing on each replica. */
-final class SystemTables {
+public final class SystemTables {
   private SystemTables() {}
 
   /** Refuses a name of one, in statements that change something. */
-  static void check(Token token) throws RefusedSql {
+  public static void check(Token token) throws RefusedSql {
     if (!token.isName()) {
       return;
     }

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Texts that PostgreSQL takes for times: {@code 'now'}, {@code 'today'} and the like. */
-final class Texts {
+public final class Texts {
   private static final Pattern TIME =
       Pattern.compile("\\s*(now|today|tomorrow|yesterday)\\b.*", Pattern.DOTALL);
 
@@ -21,7 +21,7 @@ final class Texts {
     return text.strip().length() < 40 && TIME.matcher(text.toLowerCase(Locale.ROOT)).matches();
   }
 
-  static void check(Token token, Dialect dialect) throws RefusedSql {
+  public static void check(Token token, Dialect dialect) throws RefusedSql {
     if (dialect == Dialect.POSTGRESQL
         && token.kind() == Token.Kind.STRING
         && isTime(token.text().replaceAll("^[A-Za-z]?'|^\\$[^$]*\\$", ""))) {
@@ -39,7 +39,7 @@ final class Texts {
     return TYPE.matcher(sql).find();
   }
 
-  static void check(List<SqlParameter> parameters, String sql) throws RefusedSql {
+  public static void check(List<SqlParameter> parameters, String sql) throws RefusedSql {
     // Sought only where it matters, and once: statements and their values may be many thousand.
     boolean mayBecomeTimes =
         parameters.stream()

@@ -10,9 +10,9 @@ import java.util.Locale;
  * @param end behind its last character
  * @param depth how many parentheses are open around it; a parenthesis itself is outside of itself
  */
-record Token(Kind kind, String text, int begin, int end, int depth) {
+public record Token(Kind kind, String text, int begin, int end, int depth) {
   /** What a piece is. */
-  enum Kind {
+  public enum Kind {
     WORD,
     QUOTED_NAME,
     STRING,
@@ -22,7 +22,7 @@ record Token(Kind kind, String text, int begin, int end, int depth) {
   }
 
   /** Whether it is this word, in any case. */
-  boolean is(String word) {
+  public boolean is(String word) {
     return kind == Kind.WORD && text.equalsIgnoreCase(word);
   }
 
@@ -30,7 +30,7 @@ record Token(Kind kind, String text, int begin, int end, int depth) {
     return kind == Kind.SYMBOL && text.equals(symbol);
   }
 
-  boolean isName() {
+  public boolean isName() {
     return kind == Kind.WORD || kind == Kind.QUOTED_NAME;
   }
 
@@ -39,7 +39,7 @@ record Token(Kind kind, String text, int begin, int end, int depth) {
   }
 
   /** As written, without the quotes of a name. */
-  String bare() {
+  public String bare() {
     return kind == Kind.QUOTED_NAME ? unquoted() : text;
   }
 

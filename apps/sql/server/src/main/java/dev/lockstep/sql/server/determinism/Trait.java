@@ -30,5 +30,18 @@ public enum Trait {
   /** It has a text such as 'today', which PostgreSQL may read as a time of its own clock. */
   TIME_TEXT,
   /** The types and functions that the engine resolves do not prove it deterministic. */
-  UNPROVED
+  UNPROVED,
+  /**
+   * It needs its session: for an advisory lock, a notification, {@code currval} or {@code SKIP
+   * LOCKED}.
+   */
+  SESSION,
+  /** It calls {@code currval} or {@code lastval}. */
+  RECALLS,
+  /** It skips locked rows. */
+  SKIPS,
+  /** It calls a function that leaves statements to the session; see {@link FunctionBodies}. */
+  EXECUTES_LATER,
+  /** Its text tells how many values it draws, so they can be passed as parameters. */
+  COUNTED
 }

@@ -140,4 +140,17 @@ public interface EngineControl {
   default DatabaseLocale locale() throws SQLException {
     return DatabaseLocale.C;
   }
+
+  /** Adds the objects of version 5 of the SQL rules, after those of version 4. */
+  default void installVersion5() throws SQLException {}
+
+  /** Whether it has them; only PostgreSQL does. */
+  default boolean isVersion5() {
+    return false;
+  }
+
+  /** Only if {@link #isVersion5}. */
+  default PostgresWorkspaces workspaces() {
+    throw new UnsupportedOperationException("only PostgreSQL has workspaces");
+  }
 }

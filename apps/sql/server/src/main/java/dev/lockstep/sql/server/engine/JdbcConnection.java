@@ -15,12 +15,16 @@ import java.sql.ParameterMetaData;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import org.postgresql.util.PSQLWarning;
+import org.postgresql.util.ServerErrorMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +46,7 @@ final class JdbcConnection {
   private String schema = "";
   private String plannedFor = "";
   private volatile Statement running;
+  private Consumer<ServerErrorMessage> listenerOrNull;
 
   /** The savepoint that stands for its transaction within an {@link OuterTransaction}. */
   private final String savepointOrNull;
@@ -66,8 +71,7 @@ final class JdbcConnection {
 
   /** Names without a schema are sought there from now on. Within a transaction or before one. */
   void useSchema(String wanted) throws SQLException {
-    String effective =
-        wanted.isEmpty() ? engine.dialect().defaultSchema() : SessionScope.namesOf(wanted);
+    String effective = effective(wanted);
     if (!effective.equals(schema)) {
       closeStatements();
       if (SessionScope.isOne(effective)) {
@@ -77,6 +81,14 @@ final class JdbcConnection {
       }
       schema = effective;
     }
+  }
+
+  private String effective(String wanted) {
+    return wanted.isEmpty() ? engine.dialect().defaultSchema() : SessionScope.namesOf(wanted);
+  }
+
+  boolean usesSchema(String wanted) {
+    return effective(wanted).equals(schema);
   }
 
   /** An engine may have returned to another schema. */
@@ -96,6 +108,30 @@ final class JdbcConnection {
   /** The same with what comes in every transaction, and is not to be parsed each time. */
   void runPrepared(String sql) throws SQLException {
     prepare(sql, SqlStatement.Keys.NONE).statement.execute();
+  }
+
+  /** The same with values. */
+  void runPrepared(String sql, List<Object> values) throws SQLException {
+    PreparedStatement statement = prepare(sql, SqlStatement.Keys.NONE).statement;
+    for (int i = 0; i < values.size(); i++) {
+      statement.setObject(i + 1, values.get(i));
+    }
+    statement.execute();
+  }
+
+  /** Until the transaction ends, this hears what PostgreSQL says during {@link #execute}. */
+  void listen(Consumer<ServerErrorMessage> listener) {
+    listenerOrNull = listener;
+  }
+
+  private void passOnNotices(Statement statement) throws SQLException {
+    if (listenerOrNull != null) {
+      for (SQLWarning each = statement.getWarnings(); each != null; each = each.getNextWarning()) {
+        if (each instanceof PSQLWarning own && own.getServerErrorMessage() != null) {
+          listenerOrNull.accept(own.getServerErrorMessage());
+        }
+      }
+    }
   }
 
   private Prepared prepare(String sql, SqlStatement.Keys keys) throws SQLException {
@@ -139,6 +175,7 @@ final class JdbcConnection {
       statement.setMaxRows(maxRows);
       JdbcParameters.bind(statement, parameters);
       boolean isQuery = statement.execute();
+      passOnNotices(statement);
       if (isQuery) {
         try (ResultSet results = statement.getResultSet()) {
           List<SqlColumn> columns = known.columnsOrNull;
@@ -160,6 +197,9 @@ final class JdbcConnection {
       return new SqlResult(null, count, generated);
     } finally {
       running = null;
+      if (!statement.isClosed()) {
+        statement.clearWarnings();
+      }
     }
   }
 

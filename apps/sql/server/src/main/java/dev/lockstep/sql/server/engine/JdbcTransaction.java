@@ -67,6 +67,18 @@ abstract class JdbcTransaction implements EngineTransaction {
     connection.useSchema(wanted);
   }
 
+  /**
+   * The same, but without a round trip after each rollback as long as names mean what they did at
+   * first.
+   */
+  final void useSchemaIfOther(String wanted) throws SQLException {
+    if (schemaChanged || !connection.usesSchema(wanted)) {
+      useSchema(wanted);
+    } else {
+      schema = wanted;
+    }
+  }
+
   /** An engine may undo the choice of a schema when it rolls back, or not. */
   private void chooseAgain() throws SQLException {
     if (schemaChanged) {
@@ -128,6 +140,7 @@ abstract class JdbcTransaction implements EngineTransaction {
 
   private void end(boolean reusable) {
     ended = true;
+    connection.listen(null);
     if (schemaChanged) {
       connection.forgetSchema();
     }

@@ -149,13 +149,31 @@ final class PostgresConstraints {
     return references.stream().anyMatch(DatabaseSchema.Reference::deferrable);
   }
 
+  boolean areOpaque() {
+    return references.stream().anyMatch(this::isOpaque);
+  }
+
   boolean deferredHold(JdbcConnection connection) throws SQLException {
+    return hold(connection, true);
+  }
+
+  /**
+   * Rows that had no parent before need none now, because a foreign key can be {@code NOT VALID}.
+   */
+  boolean immediateHold(JdbcConnection connection) throws SQLException {
+    return hold(connection, false);
+  }
+
+  private boolean hold(JdbcConnection connection, boolean deferrable) throws SQLException {
     for (DatabaseSchema.Reference reference : references) {
-      if (!reference.deferrable()) {
+      if (reference.deferrable() != deferrable) {
         continue;
       }
       String parent = reference.parent();
       Set<Key> keys = keys(reference.child(), reference.columns(), 1);
+      if (!deferrable) {
+        keys.removeAll(keys(reference.child(), reference.columns(), -1));
+      }
       keys.addAll(removedParentKeys(reference));
       for (Key key : keys) {
         int children =

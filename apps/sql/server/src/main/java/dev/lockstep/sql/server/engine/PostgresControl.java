@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.engine;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SessionScope;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -119,6 +120,10 @@ final class PostgresControl implements EngineControl {
               .toList();
       return new TableInfo(whole.schema(), whole.name(), columns, whole.primaryKey());
     }
+
+    String root(String table) {
+      return locks.whole(table, RowLock.Mode.WRITE).table();
+    }
   }
 
   private final PostgresEngine engine;
@@ -133,21 +138,28 @@ final class PostgresControl implements EngineControl {
   private volatile Map<Long, Boolean> provedFunctions = Map.of();
   private volatile @Nullable PostgresHazards hazards;
   private volatile @Nullable PostgresStoredTypes storedTypes;
-  private volatile boolean version3;
-  private volatile boolean version4;
+
+  /**
+   * The versions whose objects it has. While a checkpoint loads, it has those of 4 and 5 before
+   * those of 3.
+   */
+  private final Set<Integer> installed = ConcurrentHashMap.newKeySet();
+
+  private final PostgresWorkspaces workspaces;
   private volatile @Nullable PostgresLoadability loadability;
   private volatile PostgresNames names = PostgresNames.NONE;
 
   PostgresControl(PostgresEngine engine) {
     this.engine = engine;
+    workspaces = new PostgresWorkspaces(engine, this);
   }
 
   Layout layout() {
     return layout;
   }
 
-  boolean isVersion3() {
-    return version3;
+  boolean has(Ability ability) {
+    return installed.contains(ability.since());
   }
 
   /** Of the schema at the last {@link #refresh}. */
@@ -157,8 +169,7 @@ final class PostgresControl implements EngineControl {
 
   /** The database is emptied. */
   void forget() {
-    version3 = false;
-    version4 = false;
+    installed.clear();
     layout = Layout.EMPTY;
     close();
   }
@@ -204,6 +215,7 @@ final class PostgresControl implements EngineControl {
   }
 
   synchronized void close() {
+    workspaces.applier().close();
     if (kept != null) {
       kept.discard();
       kept = null;
@@ -240,7 +252,7 @@ final class PostgresControl implements EngineControl {
 
   @Override
   public void installVersion3() {
-    version3 = true;
+    installed.add(3);
   }
 
   @Override
@@ -252,12 +264,33 @@ final class PostgresControl implements EngineControl {
               connection.run(PostgresLoadability.INSTALL + "; " + PostgresSettings.INSTALL);
               return PostgresTrees.functions(connection.jdbc());
             });
-    version4 = true;
+    installed.add(4);
   }
 
   @Override
   public boolean isVersion4() {
-    return version4;
+    return installed.contains(4);
+  }
+
+  @Override
+  public void installVersion5() throws SQLException {
+    provedFunctions =
+        transaction(
+            connection -> {
+              connection.run(PostgresSessionFunctions.INSTALL);
+              return PostgresTrees.functions(connection.jdbc());
+            });
+    installed.add(5);
+  }
+
+  @Override
+  public boolean isVersion5() {
+    return installed.contains(5);
+  }
+
+  @Override
+  public PostgresWorkspaces workspaces() {
+    return workspaces;
   }
 
   @Override
@@ -351,17 +384,17 @@ final class PostgresControl implements EngineControl {
           if (checked) {
             connection.run("SET LOCAL search_path = pg_catalog");
             PostgresCatalog.check(connection.jdbc(), inherited);
-            if (version3) {
+            if (has(Ability.PROVED_STATEMENTS)) {
               new PostgresHazards(connection.jdbc(), provedFunctions)
                   .refuseNewSince(hazards(), change.sql());
             }
             if (RENAMES_LABEL.matcher(change.sql()).find()) {
               PostgresCatalog.recheckRows(connection.jdbc(), any -> true);
             }
-            if (version3) {
+            if (has(Ability.PROVED_STATEMENTS)) {
               Objects.requireNonNull(storedTypes).recheckChanged(connection.jdbc());
             }
-            if (version4) {
+            if (has(Ability.LOADABLE_ROWS)) {
               Objects.requireNonNull(loadability).recheckChanged(connection);
             }
           }
@@ -406,7 +439,7 @@ final class PostgresControl implements EngineControl {
   public DatabaseSchema refresh(List<TableInfo> tables) throws SQLException {
     return transaction(
         connection -> {
-          if (version4) {
+          if (has(Ability.LOADABLE_ROWS)) {
             PostgresLoadability now = new PostgresLoadability(connection.jdbc());
             now.adjustTriggers(connection);
             loadability = now;
@@ -424,6 +457,9 @@ final class PostgresControl implements EngineControl {
                         + OWN_SCHEMA
                         + ".record()"
                     : "ALTER TABLE " + each.getKey() + " ENABLE TRIGGER " + OWN_SCHEMA);
+          }
+          if (has(Ability.COMMITTEE)) {
+            workspaces.refresh(connection.jdbc());
           }
           Map<String, TableInfo> byName = new HashMap<>();
           DatabaseSchema schema = PostgresCatalog.schema(connection.jdbc());

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.engine;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SqlColumn;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -225,7 +226,8 @@ public final class PostgresEngine extends JdbcEngine {
   @Override
   String select(TableInfo table) {
     String own = super.select(sortable.getOrDefault(table.qualified(), table));
-    Map<String, String> placed = control.isVersion3() ? control.placedByOid() : Map.of();
+    Map<String, String> placed =
+        control.has(Ability.PROVED_STATEMENTS) ? control.placedByOid() : Map.of();
     String from = " FROM ONLY " + table.qualified();
     if (placed.containsKey(table.qualified())) {
       return own.replace(from, from + " WHERE false");
@@ -317,7 +319,9 @@ public final class PostgresEngine extends JdbcEngine {
     List<TableInfo> tables = tables(KEYS);
     sortable = tables.stream().collect(Collectors.toMap(TableInfo::qualified, each -> each));
     // Earlier rules took included columns for a part of the key, and their logs depend on that.
-    return control.isVersion4() ? tables : tables(KEYS.replace("/* all */", "true OR"));
+    return control.has(Ability.LOADABLE_ROWS)
+        ? tables
+        : tables(KEYS.replace("/* all */", "true OR"));
   }
 
   private List<TableInfo> tables(String keys) throws SQLException {

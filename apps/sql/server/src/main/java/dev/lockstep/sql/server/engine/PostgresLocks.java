@@ -10,17 +10,25 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the locks that go with recorded rows on PostgreSQL. */
 @NullMarked
 final class PostgresLocks {
   /** What PostgreSQL puts in quotes as a field of a row. */
   private static final Pattern NEEDS_QUOTES = Pattern.compile("\\A\\z|[\"\\\\(),\\s]");
+
+  /** Types of which equal values have one text. */
+  private static final Pattern ONE_SPELLING =
+      Pattern.compile("smallint|integer|bigint|text|uuid|character varying.*");
 
   /** Parents that are looked up with one query. */
   private static final int LOOKUPS_MAX = 20;
@@ -29,6 +37,9 @@ final class PostgresLocks {
   private final LockTargets targets;
   private final JdbcConnection connection;
   private final Set<RowLock> locks = new HashSet<>();
+
+  /** Null under the rules that look every parent up. */
+  private @Nullable Preparation beforeLookupsOrNull;
 
   PostgresLocks(PostgresControl.Layout layout, JdbcConnection connection) {
     this.layout = layout;
@@ -59,11 +70,34 @@ final class PostgresLocks {
     return locks;
   }
 
-  Set<RowLock> ofAddedRows(RowChanges changes) throws SQLException {
-    for (String name : changes.tables()) {
-      addWritten(name, changes.rows(table(name), 1));
-    }
-    return locks;
+  interface Preparation {
+    void run() throws SQLException;
+  }
+
+  /** The same with fewer queries, and one lock in place of very many on a table. */
+  Set<RowLock> ofReportedRows(RowChanges changes, Preparation preparation) throws SQLException {
+    beforeLookupsOrNull = preparation;
+    Map<RowLock, List<RowLock>> byTable =
+        ofRows(changes).stream().collect(Collectors.groupingBy(lock -> lock.on(RowLock.WHOLE)));
+    Set<RowLock> found = new HashSet<>();
+    byTable.forEach(
+        (whole, each) -> found.addAll(each.size() > RowLock.ROWS_MAX ? List.of(whole) : each));
+    return found;
+  }
+
+  /** Whether the values of a foreign key have the same text as its parent's primary key. */
+  private boolean spellsParentKey(DatabaseSchema.Reference reference, TableInfo child) {
+    String parent = Objects.requireNonNull(reference.parent());
+    return reference.parentColumns().equals(targets.key(parent))
+        && Stream.concat(
+                types(child, reference.columns()), types(table(parent), reference.parentColumns()))
+            .allMatch(type -> ONE_SPELLING.matcher(type).matches());
+  }
+
+  private static Stream<String> types(TableInfo table, List<String> columns) {
+    return table.columns().stream()
+        .filter(each -> columns.contains(each.name()))
+        .map(TableInfo.Column::typeName);
   }
 
   private void addWritten(String name, List<Object[]> rows) {
@@ -103,6 +137,12 @@ final class PostgresLocks {
     if (keys.size() > RowLock.ROWS_MAX) {
       locks.add(lock);
       return;
+    } else if (beforeLookupsOrNull != null && !keys.isEmpty()) {
+      if (spellsParentKey(reference, table)) {
+        keys.forEach(key -> locks.add(lock.on(RowLock.keyOf(text(key.toArray())))));
+        return;
+      }
+      beforeLookupsOrNull.run();
     }
     String lookup =
         "("

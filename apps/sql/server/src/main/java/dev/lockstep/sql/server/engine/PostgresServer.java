@@ -58,7 +58,8 @@ public final class PostgresServer implements AutoCloseable {
       """
       DO $$ DECLARE f regprocedure; BEGIN
         FOR f IN SELECT oid FROM pg_proc WHERE provolatile = 'v'
-            AND proname NOT IN ('nextval', 'setval', 'set_config')
+            AND proname NOT IN ('nextval', 'setval', 'set_config', 'currval', 'lastval',
+              'pg_lock_status', 'pg_advisory_xact_lock', 'pg_advisory_xact_lock_shared')
             AND prorettype <> 'trigger'::regtype AND 'internal'::regtype <> ALL (proargtypes)
         LOOP EXECUTE 'REVOKE ALL ON FUNCTION ' || f || ' FROM PUBLIC'; END LOOP;
       END $$""";
@@ -280,7 +281,7 @@ public final class PostgresServer implements AutoCloseable {
         listen_addresses = '127.0.0.1'
         port = %d
         unix_socket_directories = ''
-        max_connections = 700
+        max_connections = 900
         shared_buffers = 128MB
         fsync = off
         synchronous_commit = off

@@ -1,8 +1,8 @@
 package dev.lockstep.sql.server.engine;
 
 import dev.lockstep.sql.message.SessionScope;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -35,8 +35,10 @@ final class PostgresSettings {
           .replace("@", EngineControl.OWN_SCHEMA);
 
   private static final List<String> NAMES = List.copyOf(SessionScope.FIXED.keySet());
-  private static final String APPLY =
-      "SELECT pg_catalog.set_config('lockstep.settings', pg_catalog.jsonb_object(?::text[], ?::text[])::text, true)"
+
+  /** A select list that takes the {@link #values}. */
+  static final String ASSIGNMENTS =
+      "pg_catalog.set_config('lockstep.settings', pg_catalog.jsonb_object(?::text[], ?::text[])::text, true)"
           + NAMES.stream()
               .map(name -> ", pg_catalog.set_config('" + name + "', ?, true)")
               .collect(Collectors.joining());
@@ -52,14 +54,14 @@ final class PostgresSettings {
 
   /** Until the end of the transaction. Settings that are not given get their fixed values. */
   static void apply(JdbcConnection connection, Map<String, String> settings) throws SQLException {
-    try (PreparedStatement statement = connection.jdbc().prepareStatement(APPLY)) {
-      statement.setObject(1, settings.keySet().toArray(new String[0]));
-      statement.setObject(2, settings.values().toArray(new String[0]));
-      for (int i = 0; i < NAMES.size(); i++) {
-        statement.setString(
-            3 + i, settings.getOrDefault(NAMES.get(i), SessionScope.FIXED.get(NAMES.get(i))));
-      }
-      statement.execute();
-    }
+    connection.runPrepared("SELECT " + ASSIGNMENTS, values(settings));
+  }
+
+  static List<Object> values(Map<String, String> settings) {
+    List<Object> values = new ArrayList<>();
+    values.add(settings.keySet().toArray(new String[0]));
+    values.add(settings.values().toArray(new String[0]));
+    NAMES.forEach(name -> values.add(settings.getOrDefault(name, SessionScope.FIXED.get(name))));
+    return values;
   }
 }

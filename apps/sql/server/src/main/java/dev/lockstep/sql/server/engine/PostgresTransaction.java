@@ -56,10 +56,14 @@ final class PostgresTransaction extends JdbcTransaction {
     this.engine = engine;
   }
 
-  void start(String schema, Patience patience) throws SQLException {
+  void startWithoutSnapshot(String schema) throws SQLException {
     startIn(schema);
     // Settings are undone with the transaction in which they were made.
     connection().commit();
+  }
+
+  void start(String schema, Patience patience) throws SQLException {
+    startWithoutSnapshot(schema);
     connection().runPrepared(patience == Patience.LONG ? PATIENT + SNAPSHOT : IMPATIENT + SNAPSHOT);
   }
 

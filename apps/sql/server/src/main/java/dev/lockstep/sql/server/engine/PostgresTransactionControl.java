@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.engine;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlParameter;
 import java.sql.PreparedStatement;
@@ -109,25 +110,34 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
     PostgresCatalog.each(
         connection.jdbc(),
         "SELECT n.nspname, c.relname, sign, content" + NAMED,
-        row -> {
-          String name = DatabaseSchema.name(row.getString(1), row.getString(2));
-          TableInfo table = control.layout().tables().get(name);
-          if (table == null || table.stored().isEmpty()) {
-            throw new SQLException(
-                "table " + name + " needs a column before it can have rows", "0A000");
-          }
-          Object[] fields = storedFields(table, row.getString(4));
-          TableInfo whole =
-              control.layout().tables().get(control.placedByOid().getOrDefault(name, ""));
-          if (whole != null && control.isVersion3()) {
-            name = whole.qualified();
-            fields =
-                project(
-                    table, fields, whole.stored().stream().map(TableInfo.Column::name).toList());
-          }
-          changes.count(name, ResultHash.encoded(fields), row.getInt(3));
-        });
+        row ->
+            count(
+                control,
+                changes,
+                DatabaseSchema.name(row.getString(1), row.getString(2)),
+                row.getString(4),
+                row.getInt(3)));
     return changes;
+  }
+
+  /** Notes a row that was added to a table (1) or removed from it (-1). */
+  static void count(PostgresControl control, RowChanges changes, String name, String text, int sign)
+      throws SQLException {
+    TableInfo table = control.layout().tables().get(name);
+    if (table == null || table.stored().isEmpty()) {
+      throw new SQLException("table " + name + " needs a column before it can have rows", "0A000");
+    }
+    Object[] fields = storedFields(table, text);
+    TableInfo whole = control.layout().tables().get(control.placedByOid().getOrDefault(name, ""));
+    if (whole != null && control.has(Ability.PROVED_STATEMENTS)) {
+      changes.count(
+          whole.qualified(),
+          ResultHash.encoded(
+              project(table, fields, whole.stored().stream().map(TableInfo.Column::name).toList())),
+          sign);
+    } else {
+      changes.count(name, ResultHash.encoded(fields), sign);
+    }
   }
 
   /** Takes apart the text of a row, such as {@code (1,,"a b")}, whose second field is null. */
@@ -164,11 +174,6 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
   }
 
   @Override
-  public Set<RowLock> addedRows(RowChanges changes) throws SQLException {
-    return new PostgresLocks(control.layout(), connection).ofAddedRows(changes);
-  }
-
-  @Override
   public Resolution resolve(String sql, List<SqlParameter> parameters) throws SQLException {
     connection.runPrepared(
         "SET LOCAL debug_pretty_print = off; SET LOCAL client_min_messages = log; SET LOCAL debug_print_rewritten = on");
@@ -189,7 +194,8 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
   }
 
   private PostgresConstraints constraints(RowChanges changes) {
-    return new PostgresConstraints(control.layout(), changes, control.isVersion3());
+    return new PostgresConstraints(
+        control.layout(), changes, control.has(Ability.PROVED_STATEMENTS));
   }
 
   @Override

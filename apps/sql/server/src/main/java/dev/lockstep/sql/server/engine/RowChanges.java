@@ -50,6 +50,12 @@ public final class RowChanges {
         .merge(ByteBuffer.wrap(row), copies, Integer::sum);
   }
 
+  /** Adds the rows of a later step. */
+  public void addRows(RowChanges later) {
+    later.counts.forEach(
+        (table, rows) -> rows.forEach((row, copies) -> count(table, bytesOf(row), copies)));
+  }
+
   /** The sequences that the step set. May be changed. */
   public Map<String, SequenceState> sequences() {
     return sequences;

@@ -48,7 +48,12 @@ public interface TransactionControl {
         "the engine does not support version 3 of the SQL rules");
   }
 
-  /** Names the new and changed rows that have a key. Empty on engines without READ COMMITTED. */
+  /**
+   * Names no rows.
+   *
+   * @deprecated nothing asks for them
+   */
+  @Deprecated
   default Set<RowLock> addedRows(RowChanges changes) throws SQLException {
     return Set.of();
   }

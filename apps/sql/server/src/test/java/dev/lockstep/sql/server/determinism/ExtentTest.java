@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.TableInfo;
+import dev.lockstep.sql.server.version1.Planner;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +31,7 @@ class ExtentTest {
   private final Planner planner =
       new Planner(
           Dialect.H2,
-          new Planner.Tables() {
+          new KnownTables() {
             @Override
             public TableInfo findOrNull(String schema, String name) {
               return TABLES.stream()

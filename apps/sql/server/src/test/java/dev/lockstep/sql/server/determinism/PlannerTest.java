@@ -11,6 +11,7 @@ import dev.lockstep.sql.server.determinism.FunctionPolicy.Action;
 import dev.lockstep.sql.server.determinism.StatementPolicy.Kind;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.TableInfo;
+import dev.lockstep.sql.server.version1.Planner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,8 +55,8 @@ class PlannerTest {
                   column("S", "(NEXT VALUE FOR \"PUBLIC\".\"SEQ\")", false)),
               List.of("ID")));
 
-  private final Planner.Tables tables =
-      new Planner.Tables() {
+  private final KnownTables tables =
+      new KnownTables() {
         @Override
         public TableInfo findOrNull(String schema, String name) {
           return TABLES.stream()

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that were written for PostgreSQL do on the front what they do on a plain server. */
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ApplicationsTest {
   private static final int REPLICAS = 4;
+  private static final int JOBS = Integer.getInteger("queues.jobs", 1000);
 
   /** Gitea defines hundreds of tables and indexes, and a restart repeats all definitions. */
   private static final Duration PATIENCE = Duration.ofMinutes(10);
@@ -139,6 +141,44 @@ class ApplicationsTest {
   @Test
   void knex() throws Exception {
     assertThat(node("knex")).containsSubsequence(MIGRATED);
+  }
+
+  @Test
+  void kysely() throws Exception {
+    assertThat(node("kysely")).containsSubsequence(MIGRATED);
+  }
+
+  @Test
+  void nodePgMigrate() throws Exception {
+    assertThat(node("node-pg-migrate")).containsSubsequence(MIGRATED);
+  }
+
+  @Test
+  void pgBoss() throws Exception {
+    assertThat(node("pg-boss")).contains("once " + JOBS, "try 1").doesNotContain("error");
+  }
+
+  @Test
+  void graphileWorker() throws Exception {
+    assertThat(node("graphile-worker").strip()).isEqualTo("once " + JOBS);
+  }
+
+  @Test
+  @Timeout(900)
+  void jobRunr() throws Exception {
+    assertThat(JavaQueues.jobRunr(group.front, JOBS)).isEqualTo("once " + JOBS);
+  }
+
+  @Test
+  @Timeout(900)
+  void quartz() throws Exception {
+    assertThat(JavaQueues.quartz(group.front, JOBS)).isEqualTo("once " + JOBS);
+  }
+
+  @Test
+  @Timeout(900)
+  void springBatch() throws Exception {
+    assertThat(JavaQueues.springBatch(group.front, JOBS)).isEqualTo("COMPLETED once " + JOBS);
   }
 
   @Test
@@ -300,6 +340,8 @@ class ApplicationsTest {
             MODULES,
             "NODE_NO_WARNINGS",
             "1",
+            "JOBS",
+            "" + JOBS,
             "PYTHONUNBUFFERED",
             "1",
             "PYTHONUTF8",

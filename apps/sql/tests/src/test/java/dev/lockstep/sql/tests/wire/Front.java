@@ -19,7 +19,9 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A front on a group of PostgreSQL replicas whose OIDs differ, and a plain server to compare with.
@@ -61,6 +63,10 @@ final class Front implements AutoCloseable {
 
   final LocalSqlCluster cluster;
   final Server front;
+
+  /** By replica, the address of its own database. */
+  final Map<Integer, String> databases = new ConcurrentHashMap<>();
+
   private final Path folder;
   private final WireServer server;
   private PostgresServer plainServer;
@@ -89,6 +95,7 @@ final class Front implements AutoCloseable {
             .createStatement()
             .execute("CREATE TABLE uses_oids (); DROP TABLE uses_oids;".repeat(1 + 7 * replica));
       }
+      databases.put(replica, started.address());
       return started.engine();
     } catch (IOException | SQLException e) {
       throw new IllegalStateException(e);
@@ -114,6 +121,10 @@ final class Front implements AutoCloseable {
               address.getQuery().split("password=")[1]);
     }
     return plain;
+  }
+
+  List<String> plainDatabases() {
+    return List.of(plainServer.address());
   }
 
   String value(String query) throws SQLException {

@@ -186,7 +186,6 @@ class WireTest {
                 """
         SET DateStyle = 'German';
         SET xmlbinary = hex;
-        BEGIN ISOLATION LEVEL SERIALIZABLE;
         VACUUM;
         SET statement_timeout = '200ms';
         SELECT pg_advisory_lock(1);
@@ -207,7 +206,6 @@ class WireTest {
         .containsSubsequence(
             "0A000: \"DateStyle\"",
             "0A000: the setting \"xmlbinary\"",
-            "0A000: transactions work on snapshots",
             "VACUUM does nothing",
             "held|0|t\nf\n",
             "COPY 2000",
@@ -215,60 +213,6 @@ class WireTest {
             "COPY, row 2",
             "Check the spelling",
             "rows|2000");
-  }
-
-  /** The log's row is the first write, so the transaction has a snapshot when it loads the page. */
-  @Test
-  void atReadCommittedAReadNeedNotRepeatUnlessALockGuardedIt() throws Exception {
-    try (Connection one = group.front.connect();
-        Connection other = group.front.connect()) {
-      other.createStatement().execute("CREATE TABLE page (id int PRIMARY KEY, hits int)");
-      other.createStatement().execute("INSERT INTO page VALUES (1, 0), (2, 0)");
-      one.setAutoCommit(false);
-
-      for (String first :
-          List.of("INSERT INTO page VALUES (3, 0)", "SELECT 1 FROM page WHERE id = 1 FOR UPDATE")) {
-        one.createStatement().execute(first);
-        Front.value(one, "SELECT sum(hits) FROM page");
-        other.createStatement().execute("UPDATE page SET hits = hits + 1 WHERE id < 3");
-        String save = "UPDATE page SET hits = hits + 10 WHERE id = 2";
-        if (first.startsWith("INSERT")) {
-          one.createStatement().execute(save);
-          one.commit();
-        } else {
-          assertThatThrownBy(
-                  () -> {
-                    one.createStatement().execute(save);
-                    one.commit(); // a master that lags finds the conflict only here
-                  })
-              .extracting("SQLState")
-              .isEqualTo("40001");
-          one.rollback();
-        }
-      }
-
-      assertThat(Front.value(other, "SELECT array_agg(hits ORDER BY id) FROM page"))
-          .isEqualTo("{2,12,0}");
-    }
-  }
-
-  @Test
-  void aReadThatWasLeftOutCountsAgainWhenItsLockIsLost() throws Exception {
-    try (Connection one = group.front.connect();
-        Connection other = group.front.connect()) {
-      other.createStatement().execute("CREATE TABLE seat (id int PRIMARY KEY, sold int)");
-      other.createStatement().execute("INSERT INTO seat VALUES (1, 0), (2, 0)");
-      one.setAutoCommit(false);
-      one.createStatement().execute("SELECT 1 FROM seat WHERE id = 1 FOR UPDATE");
-      Front.value(one, "SELECT sold FROM seat WHERE id = 1");
-      other.createStatement().execute("UPDATE seat SET sold = 5 WHERE id = 2");
-      one.createStatement().execute("UPDATE seat SET sold = 6 WHERE id = 2");
-      one.createStatement().execute("UPDATE seat SET sold = 1 WHERE id = 1");
-
-      other.createStatement().execute("UPDATE seat SET sold = sold + 1 WHERE id = 1");
-
-      assertThatThrownBy(one::commit).extracting("SQLState").isEqualTo("40001");
-    }
   }
 
   @Test

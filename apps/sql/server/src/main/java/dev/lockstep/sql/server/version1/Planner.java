@@ -1,21 +1,33 @@
-package dev.lockstep.sql.server.determinism;
+package dev.lockstep.sql.server.version1;
 
 import dev.lockstep.sql.message.SqlParameter;
+import dev.lockstep.sql.server.determinism.Bounds;
+import dev.lockstep.sql.server.determinism.Changes;
+import dev.lockstep.sql.server.determinism.Complexity;
+import dev.lockstep.sql.server.determinism.Definitions;
+import dev.lockstep.sql.server.determinism.Extent;
 import dev.lockstep.sql.server.determinism.FunctionPolicy.Action;
+import dev.lockstep.sql.server.determinism.Grammar;
+import dev.lockstep.sql.server.determinism.Inserts;
+import dev.lockstep.sql.server.determinism.KnownTables;
+import dev.lockstep.sql.server.determinism.Lexer;
+import dev.lockstep.sql.server.determinism.Orders;
+import dev.lockstep.sql.server.determinism.Plan;
+import dev.lockstep.sql.server.determinism.RefusedSql;
+import dev.lockstep.sql.server.determinism.Rewriter;
 import dev.lockstep.sql.server.determinism.StatementPolicy.Kind;
+import dev.lockstep.sql.server.determinism.SystemTables;
+import dev.lockstep.sql.server.determinism.Texts;
+import dev.lockstep.sql.server.determinism.Token;
 import dev.lockstep.sql.server.engine.Dialect;
-import dev.lockstep.sql.server.engine.TableInfo;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
- * Makes plans of statements: the same statement gives the same plan on every replica with the same
- * tables. Safe for any number of threads.
+ * Makes the plans of version 1 of the SQL rules: the same statement gives the same plan on every
+ * replica with the same tables. Safe for any number of threads.
  */
 public final class Planner {
   private static final int PLANS_MAX = 10_000;
@@ -23,29 +35,14 @@ public final class Planner {
   /** Characters of the statements of which plans are kept. */
   private static final long PLAN_CHARACTERS_MAX = 16L << 20;
 
-  static final int SQL_CHARACTERS_MAX = 1 << 20;
-
-  /** What a plan needs to know of the database. */
-  public interface Tables {
-    /** A table by its names as stored, or null. */
-    TableInfo findOrNull(String schema, String name);
-
-    /**
-     * How many columns the result of a query has.
-     *
-     * @throws RefusedSql if the engine does not understand it
-     */
-    int resultColumns(String schema, String sql) throws RefusedSql;
-  }
-
   private record Key(String schema, String sql) {}
 
   private final Dialect dialect;
-  private final Tables tables;
+  private final KnownTables tables;
   private final Map<Key, Plan> plans = new ConcurrentHashMap<>();
   private final AtomicLong planCharacters = new AtomicLong();
 
-  public Planner(Dialect dialect, Tables tables) {
+  public Planner(Dialect dialect, KnownTables tables) {
     this.dialect = dialect;
     this.tables = tables;
   }
@@ -88,10 +85,10 @@ public final class Planner {
   }
 
   private Plan make(String schema, String given) throws RefusedSql {
-    if (given.length() > SQL_CHARACTERS_MAX) {
+    if (given.length() > Grammar.SQL_CHARACTERS_MAX) {
       throw new RefusedSql("54000", "the statement is longer than a million characters");
     }
-    List<Token> tokens = withoutEnd(Lexer.tokens(given));
+    List<Token> tokens = Grammar.withoutEnd(Lexer.tokens(given));
     if (tokens.isEmpty()) {
       throw new RefusedSql("42601", "the statement is empty");
     }
@@ -99,19 +96,19 @@ public final class Planner {
     Complexity.check(tokens);
     String sql = dialect == Dialect.H2 ? Bounds.in(given, tokens) : given;
     if (!sql.equals(given)) {
-      tokens = withoutEnd(Lexer.tokens(sql));
+      tokens = Grammar.withoutEnd(Lexer.tokens(sql));
     }
     if (dialect == Dialect.H2 && tokens.get(0).is("CALL")) {
       // H2 has no procedures but code, which is refused: CALL only asks for the value of an
       // expression, as Flyway does.
       return make(schema, "SELECT" + sql.substring(tokens.get(0).end()));
     }
-    if (says(tokens, "SKIP", "LOCKED")) {
+    if (Grammar.says(tokens, "SKIP", "LOCKED")) {
       throw new RefusedSql(
           "0A000",
           "SKIP LOCKED is not possible in a replicated database, where each replica has other rows locked; leave it out, and run the transaction again after a conflict");
     }
-    Kind kind = kind(tokens);
+    Kind kind = Grammar.kind(tokens);
     if (kind == Kind.DEFINE) {
       return define(sql, tokens, schema);
     }
@@ -128,7 +125,7 @@ public final class Planner {
     order = result.order();
     if (!result.sql().equals(sql)) {
       ordered = result.sql();
-      tokens = withoutEnd(Lexer.tokens(ordered));
+      tokens = Grammar.withoutEnd(Lexer.tokens(ordered));
     }
     return rewrite(ordered, tokens, kind, schema, order, completion);
   }
@@ -150,7 +147,7 @@ public final class Planner {
     Orders.Result ordered =
         Orders.check(filling, Lexer.tokens(filling), Kind.READ, dialect, schema, tables);
     String whole = sql.substring(0, begin) + ordered.sql() + sql.substring(behind, end(tokens));
-    List<Token> again = withoutEnd(Lexer.tokens(whole));
+    List<Token> again = Grammar.withoutEnd(Lexer.tokens(whole));
     Plan plan =
         rewrite(
             whole, again.subList(query, again.size()), Kind.DEFINE, schema, Plan.Order.NONE, null);
@@ -167,57 +164,6 @@ public final class Planner {
 
   private static int end(List<Token> tokens) {
     return tokens.get(tokens.size() - 1).end();
-  }
-
-  /** A semicolon at the end is left out; elsewhere it would begin a second statement. */
-  static List<Token> withoutEnd(List<Token> tokens) throws RefusedSql {
-    int size = tokens.size();
-    while (size > 0 && tokens.get(size - 1).isSymbol(";")) {
-      size--;
-    }
-    for (Token token : tokens.subList(0, size)) {
-      if (token.isSymbol(";")) {
-        throw new RefusedSql("0A000", "send one statement at a time");
-      }
-    }
-    return tokens.subList(0, size);
-  }
-
-  private static final Set<String> CHANGING = Set.of("INSERT", "UPDATE", "DELETE", "MERGE");
-
-  static Kind kind(List<Token> tokens) throws RefusedSql {
-    String first = tokens.get(0).upper();
-    StatementPolicy policy = StatementPolicy.ofOrNull(first);
-    if (policy == null || policy.kind() == null) {
-      throw new RefusedSql(
-          "0A000",
-          first
-              + " is not possible in a replicated database"
-              + (policy == null ? "" : ": " + policy.advice()));
-    }
-    if (policy.kind() != Kind.READ) {
-      return policy.kind();
-    }
-    for (int i = 0; i < tokens.size(); i++) {
-      Token token = tokens.get(i);
-      // H2 reads what a change has done: FINAL TABLE (INSERT ...).
-      boolean mayChange = first.equals("WITH") || i > 1 && tokens.get(i - 2).is("TABLE");
-      boolean changes = mayChange && CHANGING.contains(token.upper());
-      if (token.kind() == Token.Kind.WORD && (changes || locks(tokens, i))) {
-        return Kind.CHANGE;
-      }
-      if (token.is("INTO") && first.equals("SELECT") && token.depth() == 0) {
-        throw new RefusedSql("0A000", "write CREATE TABLE ... AS SELECT instead of SELECT INTO");
-      }
-    }
-    return Kind.READ;
-  }
-
-  /** Whether FOR UPDATE, or the like, begins here. */
-  static boolean locks(List<Token> tokens, int at) {
-    return tokens.get(at).is("FOR")
-        && at + 1 < tokens.size()
-        && Stream.of("UPDATE", "SHARE", "NO", "KEY").anyMatch(tokens.get(at + 1)::is);
   }
 
   private Plan rewrite(
@@ -282,12 +228,7 @@ public final class Planner {
         order,
         rewriter.ids(),
         Extent.isLimited(sql, tokens, dialect, schema, tables),
-        says(tokens, "DO", "NOTHING"));
-  }
-
-  static boolean says(List<Token> tokens, String word, String next) {
-    return IntStream.range(1, tokens.size())
-        .anyMatch(i -> tokens.get(i - 1).is(word) && tokens.get(i).is(next));
+        Grammar.says(tokens, "DO", "NOTHING"));
   }
 
   private static void checkOrdered(List<Token> tokens, int at, Rewriter.Found found)

@@ -1,8 +1,9 @@
-package dev.lockstep.sql.server;
+package dev.lockstep.sql.server.version1;
 
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.server.ReplicatedState.Counter;
+import dev.lockstep.sql.server.DatabaseBroken;
+import dev.lockstep.sql.server.Numbers;
 import dev.lockstep.sql.server.determinism.IdSource;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
@@ -15,14 +16,17 @@ import java.util.TreeMap;
  * Counts for sequences and identity columns in place of the engines, which would count in the order
  * in which transactions happen to run. Service thread only.
  */
-final class Counters implements Numbers {
+public final class Counters implements Numbers {
   private static final int RESERVE_MAX = 1000;
 
-  private final Database database;
+  /** A counter of a sequence or an identity column. */
+  public record Counter(long base, long increment, long next) {}
+
+  private final Engine engine;
   private final Map<String, Counter> counters;
 
-  Counters(Database database, Map<String, Counter> counters) {
-    this.database = database;
+  public Counters(Engine engine, Map<String, Counter> counters) {
+    this.engine = engine;
     this.counters = counters;
   }
 
@@ -66,11 +70,9 @@ final class Counters implements Numbers {
       return null;
     }
     try {
-      return database
-          .engine()
-          .sequenceOrNull(parsed.schema(), parsed.name(), parsed.columnOrNull());
+      return engine.sequenceOrNull(parsed.schema(), parsed.name(), parsed.columnOrNull());
     } catch (SQLException e) {
-      if (database.engine().kindOf(e) == Engine.FailureKind.STATEMENT) {
+      if (engine.kindOf(e) == Engine.FailureKind.STATEMENT) {
         return null; // any client may name what does not exist
       }
       throw new DatabaseBroken("a sequence cannot be looked up", e);
@@ -78,7 +80,7 @@ final class Counters implements Numbers {
   }
 
   /** Definitions may have dropped sequences, or set them to other values. */
-  void forgetChanged() {
+  public void forgetChanged() {
     for (Map.Entry<String, Counter> each : new TreeMap<>(counters).entrySet()) {
       Engine.Sequence now = look(each.getKey());
       if (now == null

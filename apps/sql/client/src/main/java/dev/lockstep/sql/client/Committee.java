@@ -1,0 +1,194 @@
+package dev.lockstep.sql.client;
+
+import dev.lockstep.sql.message.CommitteeMessage.Inquiry;
+import dev.lockstep.sql.message.CommitteeMessage.Report;
+import dev.lockstep.sql.message.SqlCommand;
+import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.message.Standing;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows which replicas run a client's statements, and how far the order has come. Safe for any
+ * number of threads.
+ */
+@NullMarked
+final class Committee {
+  private static final long INQUIRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long COMPLAINT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** Longer than the group waits between two complaints of one client. */
+  private static final long SUSPICION_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final ReplicatedSqlClient client;
+  private final long madeNanos = System.nanoTime();
+  private final AtomicLong numbers = new AtomicLong();
+  private final Map<Long, Inquiring> inquiries = new ConcurrentHashMap<>();
+
+  /** Until when each replica that has failed a statement comes last. */
+  private final Map<Integer, Long> suspects = new ConcurrentHashMap<>();
+
+  private long turn = -1;
+  private List<Integer> order = List.of();
+  private long complainedNanos = madeNanos - COMPLAINT_NANOS;
+
+  private record Inquiring(Map<Integer, Standing> reports, CountDownLatch enough) {}
+
+  Committee(ReplicatedSqlClient client) {
+    this.client = client;
+  }
+
+  /** The network's thread. */
+  void onReport(int replica, Report report) {
+    Inquiring inquiring = inquiries.get(report.number());
+    if (inquiring != null
+        && client.all().contains(replica)
+        && inquiring.reports.putIfAbsent(replica, report.standing()) == null) {
+      inquiring.enough.countDown();
+    }
+  }
+
+  /** Tells the replicas that this client still wants its transactions. */
+  void keepAlive() {
+    client.links().send(client.all(), new Inquiry(0));
+  }
+
+  /**
+   * A standing whose version covers every commit that was acknowledged before this call: any n-f
+   * replicas include a correct one that has acknowledged it. A faulty replica can make the version
+   * too high. Null if too few answer.
+   */
+  @Nullable Standing inquire(long deadline) throws SQLException {
+    List<Integer> all = client.all();
+    int needed = all.size() - client.faults();
+    client.links().awaitConnected(all, madeNanos + CONNECT_NANOS);
+    long number = numbers.incrementAndGet();
+    Inquiring inquiring = new Inquiring(new ConcurrentHashMap<>(), new CountDownLatch(needed));
+    inquiries.put(number, inquiring);
+    try {
+      client.links().send(all, new Inquiry(number));
+      if (!inquiring.enough.await(
+          Math.min(INQUIRY_NANOS, deadline - System.nanoTime()), TimeUnit.NANOSECONDS)) {
+        return null;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw SqlErrors.exception("57014", "interrupted while waiting for the replicas");
+    } finally {
+      inquiries.remove(number);
+    }
+    List<Standing> reports = List.copyOf(inquiring.reports.values());
+    reports.stream()
+        .filter(
+            one ->
+                reports.stream()
+                        .filter(
+                            other ->
+                                one.turn() == other.turn()
+                                    && one.replicas().equals(other.replicas()))
+                        .count()
+                    > client.faults())
+        .forEach(this::learn);
+    // The (f+1)th highest is no higher than that of a correct replica, and no lower.
+    int vouched = reports.size() - 1 - client.faults();
+    return new Standing(
+        sorted(reports, Standing::version)[needed - 1],
+        sorted(reports, Standing::timeMicros)[vouched],
+        sorted(reports, Standing::notified)[vouched],
+        0,
+        List.of());
+  }
+
+  private static long[] sorted(List<Standing> reports, ToLongFunction<Standing> value) {
+    return reports.stream().mapToLong(value).sorted().toArray();
+  }
+
+  /** Orders a {@link SqlCommand.Pin}, which waits for the end of another transaction's lease. */
+  Standing pin(Group group, long transaction, int attempt, long deadline) throws SQLException {
+    SqlReply reply = group.call(new SqlCommand.Pin(transaction, attempt), deadline);
+    if (!(reply instanceof SqlReply.Pinned pinned)) {
+      throw Group.unexpected(reply);
+    }
+    learn(pinned.standing());
+    return pinned.standing();
+  }
+
+  /** Like {@link #inquire}, but it asks through the order if it must. */
+  Standing fresh(Group group, long deadline) throws SQLException {
+    Standing standing = inquire(deadline);
+    return standing != null && !order().isEmpty()
+        ? standing
+        : pin(group, 0, SqlCommand.Pin.NOTHING, deadline);
+  }
+
+  private synchronized void learn(Standing standing) {
+    if (standing.turn() >= turn) {
+      turn = standing.turn();
+      order = standing.replicas();
+    }
+  }
+
+  private synchronized List<Integer> order() {
+    return order;
+  }
+
+  /**
+   * The members that can be reached, in the order in which they serve. It complains of those that
+   * are missing from the committee.
+   */
+  List<Integer> candidates() throws SQLException {
+    List<Integer> all = client.all();
+    client.links().awaitConnected(all, madeNanos + CONNECT_NANOS);
+    suspects.values().removeIf(until -> System.nanoTime() - until > 0);
+    List<Integer> candidates = new ArrayList<>();
+    for (int replica :
+        Stream.concat(order().stream().filter(all::contains), all.stream()).distinct().toList()) {
+      if (client.links().isConnected(replica)) {
+        candidates.add(replica);
+      } else {
+        suspect(replica);
+      }
+      if (suspects.containsKey(replica)) {
+        complain(replica);
+      }
+    }
+    candidates.sort(
+        Comparator.comparing(replica -> suspects.getOrDefault(replica, madeNanos) - madeNanos));
+    return candidates;
+  }
+
+  /** All transactions of this client do without a replica for a while, if they can. */
+  void suspect(int replica) {
+    suspects.put(replica, System.nanoTime() + SUSPICION_NANOS);
+  }
+
+  /**
+   * Asks the group to replace a member of the committee, so that all clients turn to the same
+   * replicas. It does not wait.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored")
+  private void complain(int replica) throws SQLException {
+    synchronized (this) {
+      int place = order.indexOf(replica);
+      if (place < 0
+          || place > client.faults()
+          || System.nanoTime() - complainedNanos < COMPLAINT_NANOS) {
+        return;
+      }
+      complainedNanos = System.nanoTime();
+    }
+    client.group().order(new SqlCommand.Replace(replica));
+  }
+}

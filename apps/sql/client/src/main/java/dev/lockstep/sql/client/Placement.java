@@ -1,0 +1,250 @@
+package dev.lockstep.sql.client;
+
+import dev.lockstep.sql.message.CommitteeMessage.End;
+import dev.lockstep.sql.message.CommitteeMessage.Header;
+import dev.lockstep.sql.message.CommitteeMessage.Position;
+import dev.lockstep.sql.message.CommitteeMessage.Reply;
+import dev.lockstep.sql.message.CommitteeMessage.Restore;
+import dev.lockstep.sql.message.CommitteeMessage.Rewind;
+import dev.lockstep.sql.message.CommitteeMessage.State;
+import dev.lockstep.sql.message.CommitteeMessage.Work;
+import dev.lockstep.sql.message.SqlFailure;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which replicas hold one transaction, gives it to those that lack it, and takes it from
+ * the others. One thread at a time.
+ */
+@NullMarked
+final class Placement {
+  /** What no replica can restore has lost a lock or its snapshot. */
+  private static final SqlFailure LOST =
+      new SqlFailure(
+          "40001",
+          SqlFailure.ENDED_BY_GROUP,
+          "the transaction was rolled back, because the master or the schema has changed; run it again");
+
+  /** How often a replica may fail to do a request, for reasons that a correct one can have. */
+  private static final int EXCUSES_MAX = 6;
+
+  private static final int BLOCKED_RESTORES_MAX = 10;
+  private static final int DOUBLINGS_MAX = 10;
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  /** How long a replica may take to free locks. */
+  private static final long RELEASE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Route route;
+  private final Header header;
+  private final Journal journal;
+  private final Conversation conversation;
+  private final Set<Integer> holders = new HashSet<>();
+  private final Set<Integer> shunned = new HashSet<>();
+  private final Set<Integer> gone = new HashSet<>();
+  private final Map<Integer, Integer> excuses = new HashMap<>();
+  private int doublings;
+  private int blockedRestores;
+  private boolean isOver;
+
+  Placement(Route route, Header header, Journal journal, Conversation conversation) {
+    this.route = route;
+    this.header = header;
+    this.journal = journal;
+    this.conversation = conversation;
+  }
+
+  int size() {
+    return route.client().faults() + 1;
+  }
+
+  /**
+   * How long a replica may be silent. A statement that takes long is no fault, so each next replica
+   * gets twice as long.
+   */
+  long patienceNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(route.client().settings().operationPatienceMillis())
+        << Math.min(doublings, DOUBLINGS_MAX);
+  }
+
+  /** The replicas that may still take part, in their order. There are at least f+1. */
+  List<Integer> candidates(long deadline) throws SQLException {
+    while (true) {
+      conversation.check(deadline);
+      List<Integer> candidates = new ArrayList<>(route.client().committee().candidates());
+      candidates.removeIf(replica -> gone.contains(replica) || shunned.contains(replica));
+      if (candidates.size() >= size()) {
+        return candidates;
+      } else if (route.client().all().stream().filter(replica -> !gone.contains(replica)).count()
+              < size()
+          || (!gone.isEmpty() && shunned.isEmpty())) {
+        throw SqlErrors.exception(LOST);
+      }
+      shunned.clear();
+      LockSupport.parkNanos(PAUSE_NANOS);
+    }
+  }
+
+  /** The first f+1 of them. No other replica keeps the transaction's locks. */
+  List<Integer> members(long deadline) throws SQLException {
+    List<Integer> members = candidates(deadline).subList(0, size());
+    keepOnly(members);
+    return members;
+  }
+
+  void keepOnly(Collection<Integer> members) {
+    List<Integer> others = holders.stream().filter(replica -> !members.contains(replica)).toList();
+    if (!others.isEmpty()) {
+      others.forEach(holders::remove);
+      conversation.send(others, journal.positionAt(0), new Rewind(true));
+    }
+  }
+
+  /** Does without a replica that is silent, or says what no correct one says. */
+  void shun(int replica) {
+    shunned.add(replica);
+    excuses.remove(replica);
+    doublings++;
+    route.client().committee().suspect(replica);
+  }
+
+  /** Counts against a replica that it has not got on with a statement. */
+  void excuse(int replica) {
+    if (excuses.merge(replica, 1, Integer::sum) > EXCUSES_MAX) {
+      shun(replica);
+    }
+  }
+
+  /** A statement is done, or the group has shown that the excuses were true. */
+  void forgive() {
+    shunned.clear();
+    blockedRestores = 0;
+    excuses.clear();
+  }
+
+  List<Integer> holders() {
+    return List.copyOf(holders);
+  }
+
+  int send(List<Integer> replicas, Work work) {
+    holders.addAll(replicas);
+    return conversation.send(replicas, journal.position(), work);
+  }
+
+  /**
+   * Whether a reply is about the work. If not, this removes the cause, so that the work can be sent
+   * again.
+   */
+  boolean isAnswer(int replica, @Nullable Reply reply, long deadline) throws SQLException {
+    if (reply == null) {
+      conversation.check(deadline);
+      shun(replica);
+    } else if (reply.state() == State.DONE || reply.state() == State.BLOCKED) {
+      return true;
+    } else if (reply.state() == State.GONE) {
+      gone.add(replica);
+    } else {
+      excuse(replica);
+      if (reply.state() == State.LOST) {
+        restore(replica, deadline);
+      }
+    }
+    return false;
+  }
+
+  /** Whether a replica holds the transaction as it is now; it is restored there if need be. */
+  boolean settle(int replica, long deadline) throws SQLException {
+    for (int tries = 0; tries < 2; tries++) {
+      send(List.of(replica), new Rewind(false));
+      Reply reply =
+          conversation.await(replica, Math.min(deadline, System.nanoTime() + patienceNanos()));
+      if (reply != null && reply.state() == State.LEASED) {
+        return false;
+      } else if (isAnswer(replica, reply, deadline)) {
+        return true;
+      } else if (reply == null || reply.state() != State.LOST) {
+        return false;
+      }
+    }
+    return false;
+  }
+
+  private void restore(int replica, long deadline) throws SQLException {
+    for (Journal.Piece piece : journal.pieces(route.client().group().commandBytesMax() / 2)) {
+      conversation.send(List.of(replica), piece.from(), new Restore(piece.certificate()));
+      Reply reply =
+          conversation.await(replica, Math.min(deadline, System.nanoTime() + 4 * patienceNanos()));
+      if (reply == null) {
+        conversation.check(deadline);
+        shun(replica);
+        return;
+      } else if (reply.state() == State.BLOCKED) {
+        // Another transaction has one of its locks here, unless that is a statement which will be
+        // undone. Other replicas would not notice it.
+        if (++blockedRestores > BLOCKED_RESTORES_MAX) {
+          throw SqlErrors.exception(LOST);
+        }
+        excuses.remove(replica);
+      } else if (reply.state() == State.GONE) {
+        gone.add(replica);
+      }
+      if (reply.state() != State.DONE) {
+        return;
+      }
+    }
+  }
+
+  /**
+   * Undoes all that the journal lacks. It waits briefly, so that whoever hears of that finds the
+   * locks free.
+   */
+  void rewind() {
+    release(journal.position(), new Rewind(false));
+  }
+
+  /** Ends the transaction on all replicas. */
+  void end(boolean mayCommit) {
+    if (isOver) {
+      return;
+    }
+    Position start = journal.positionAt(0);
+    List<Integer> unawaited = new ArrayList<>(header.isPinned() ? route.client().all() : holders);
+    if (journal.count() > 0 && !mayCommit) {
+      unawaited.removeAll(holders);
+      release(start, new End(false));
+    }
+    conversation.sendUnanswered(unawaited, start, new End(mayCommit));
+    forget();
+  }
+
+  /** The order has ended it. */
+  void forget() {
+    isOver = true;
+    conversation.close();
+  }
+
+  private void release(Position position, Work work) {
+    List<Integer> replicas = List.copyOf(holders);
+    conversation.cancel(false);
+    conversation.send(replicas, position, work);
+    long until = System.nanoTime() + RELEASE_NANOS;
+    try {
+      for (int replica : replicas) {
+        conversation.awaitAny(
+            List.of(replica), shunned.contains(replica) ? System.nanoTime() : until);
+      }
+    } catch (SQLException e) {
+      // The thread is interrupted, and the replicas free the locks all the same.
+    }
+  }
+}

@@ -1,0 +1,193 @@
+package dev.lockstep.sql.message;
+
+import dev.lockstep.services.command.ByteWriter;
+import dev.lockstep.services.command.RefusedException;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What goes between a session and one replica under {@link Ability#COMMITTEE}, on the connection of
+ * {@link SessionMessage}s. docs/internals/sql-transactions.md explains the exchange.
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+@NullMarked
+public sealed interface CommitteeMessage {
+  /** Names the kind of message and its version. */
+  int FORMAT = 0x53;
+
+  /**
+   * Asks for a {@link Report}. It also shows that the connection's transactions are still wanted.
+   */
+  record Inquiry(long number) implements CommitteeMessage {}
+
+  /** Answers an {@link Inquiry}. */
+  record Report(long number, Standing standing) implements CommitteeMessage {}
+
+  /** Asks for one {@link Notified} as soon as there is a notification after so many. */
+  record Listen(long after) implements CommitteeMessage {}
+
+  /**
+   * Answers a {@link Listen}.
+   *
+   * @param after more than was asked for if the replica has forgotten some
+   */
+  record Notified(long after, List<Notification> notifications) implements CommitteeMessage {}
+
+  /**
+   * What is the same for all statements of a transaction.
+   *
+   * @param isAlone whether it has only one statement
+   * @param snapshot the version at which a {@link SqlCommand.Pin} has taken its snapshot, or {@link
+   *     #NO_SNAPSHOT}
+   * @param origin see {@link Notification#origin}
+   */
+  record Header(
+      long transaction,
+      Isolation isolation,
+      boolean isReadOnly,
+      boolean isAlone,
+      long snapshot,
+      long timeMicros,
+      long seed,
+      long origin) {
+    public static final long NO_SNAPSHOT = -1;
+
+    /** Whether all its statements read one snapshot of the order. */
+    public boolean isPinned() {
+      return snapshot != NO_SNAPSHOT;
+    }
+  }
+
+  /**
+   * The effects that a transaction has had.
+   *
+   * @param digest see {@link Certificate#link}
+   * @param savepoints the counts to which it may still return
+   */
+  record Position(int count, byte[] digest, List<Integer> savepoints) {}
+
+  /**
+   * Has a replica undo all effects after a position, and then do some work. It ends the earlier
+   * request.
+   *
+   * @param attempt grows with each request; {@link #UNANSWERED} in an {@link End} that needs no
+   *     reply
+   */
+  record Request(Header header, int attempt, Position from, Work work) implements CommitteeMessage {
+    public static final int UNANSWERED = Integer.MAX_VALUE;
+  }
+
+  /** What a {@link Request} asks for. */
+  sealed interface Work {}
+
+  /**
+   * Runs a step.
+   *
+   * @param version the replica waits until it has so many commits
+   * @param expected the master's {@link Reply#hash}, or empty
+   */
+  record Run(Turn turn, long version, byte[] expected, Call call) implements Work {}
+
+  /** Writes the rows of effects that the replica lacks. */
+  record Restore(Certificate certificate) implements Work {}
+
+  /**
+   * Does nothing more.
+   *
+   * @param mayCommit whether what is undone may be committed all the same
+   */
+  record Rewind(boolean mayCommit) implements Work {}
+
+  /** Ends the transaction on this replica; see {@link Rewind#mayCommit}. */
+  record End(boolean mayCommit) implements Work {}
+
+  /** The part of a replica in a {@link Run}. */
+  enum Turn {
+    /** It is the master: it waits for locks, and chooses the version. */
+    LEAD,
+    /** The master has got the locks, so it waits only briefly. */
+    CONFIRM,
+    /** It only finds out whether a lock is in the way. */
+    PROBE,
+    /**
+     * It begins where a {@link SqlCommand.Pin} with this attempt is ordered, and waits for no lock.
+     */
+    TOGETHER
+  }
+
+  /** How a request has fared. */
+  enum State {
+    DONE,
+    /** It is still under way, and waits for a lock. */
+    WAITING,
+    /** It was undone, because a lock is in the way. */
+    BLOCKED,
+    /** The replica lacks the effects up to the position. */
+    LOST,
+    /** The replica cannot take part in this transaction any more. */
+    GONE,
+    /** The replica is behind, or was disturbed. */
+    AGAIN,
+    /** Another transaction has the schema lease. */
+    LEASED
+  }
+
+  /**
+   * Answers a {@link Request}.
+   *
+   * @param answer with the version at which the step ran. An effect is the rows of a {@link
+   *     StepResult.Wrote}
+   */
+  record Reply(State state, SessionMessage.Answer answer, Notes notes, Endorsement endorsement)
+      implements CommitteeMessage {
+    /** Without a result. */
+    public static Reply of(Request request, State state) {
+      return of(
+          request, state, 0, new StepResult.Done(SqlResult.ofCount(0), Ordering.NONE), Notes.NONE);
+    }
+
+    /** Without an endorsement. */
+    public static Reply of(
+        Request request, State state, long version, StepResult result, Notes notes) {
+      return new Reply(
+          state,
+          new SessionMessage.Answer(
+              request.header.transaction, request.attempt, 0, version, result),
+          notes,
+          Endorsement.NONE);
+    }
+
+    /** What the step came to. */
+    public StepResult result() {
+      return answer.result();
+    }
+
+    /** Whether the step must be sent again with more values or answers. */
+    public boolean asks() {
+      return result().needsValues() || !notes.question().isEmpty();
+    }
+
+    /** Of all that replicas must agree on. */
+    public byte[] hash() {
+      ByteWriter out =
+          new ByteWriter().text(state.name()).i64(answer.version()).bytes(ResultHash.of(result()));
+      notes.write(out);
+      return ResultHash.digest(out.toByteArray());
+    }
+  }
+
+  /** Its bytes. */
+  default byte[] encode() {
+    return CommitteeCodec.encode(this);
+  }
+
+  /** Whether bytes are meant as one of these messages. */
+  static boolean isOne(byte[] bytes) {
+    return bytes.length > 0 && bytes[0] == FORMAT;
+  }
+
+  /** Reads a message from bytes that may be anything. */
+  static CommitteeMessage decode(byte[] bytes) throws RefusedException {
+    return CommitteeCodec.decode(bytes);
+  }
+}

@@ -1,0 +1,25 @@
+package dev.lockstep.sql.message;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What a transaction sees of others. All but the first need PostgreSQL and version 5 of the SQL
+ * rules.
+ */
+@NullMarked
+public enum Isolation {
+  /**
+   * One snapshot. A lock shows the commits of its earlier holders, and after a conflict the
+   * transaction is begun again if the program cannot notice that.
+   */
+  SNAPSHOT,
+  /** Each statement sees all commits that were acknowledged before it began. */
+  READ_COMMITTED,
+  /** One snapshot, as in PostgreSQL. */
+  REPEATABLE_READ,
+  /**
+   * One snapshot. A transaction that writes fails if another of this level has since written a
+   * table that it has used.
+   */
+  SERIALIZABLE
+}

@@ -1,0 +1,184 @@
+package dev.lockstep.sql.server;
+
+import dev.lockstep.sql.message.Certificate;
+import dev.lockstep.sql.message.CommitteeMessage.Header;
+import dev.lockstep.sql.message.CommitteeMessage.Position;
+import dev.lockstep.sql.server.engine.PostgresWorkspace;
+import dev.lockstep.sql.server.engine.PostgresWorkspaces;
+import dev.lockstep.sql.server.engine.SequenceState;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One transaction on one replica of its committee: an engine transaction, and the chain of the
+ * effects that it holds. One thread at a time.
+ */
+@NullMarked
+final class Workspace {
+  /** The transaction after one more effect, with the sequences that it has set. */
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Link(byte[] digest, Map<String, SequenceState> sequences) {}
+
+  private final PostgresWorkspaces engines;
+  private final List<Link> chain =
+      new ArrayList<>(List.of(new Link(Certificate.start(), Map.of())));
+
+  /** For each savepoint in the engine, how many effects came before it. */
+  private final List<Integer> savepoints = new ArrayList<>();
+
+  private volatile @Nullable PostgresWorkspace engine;
+  private long snapshot = Header.NO_SNAPSHOT;
+  private boolean isRestored;
+
+  Workspace(PostgresWorkspaces engines) {
+    this.engines = engines;
+  }
+
+  /** Takes the snapshot on which all its statements run. */
+  void pin(long version) throws SQLException {
+    engine = engines.pin();
+    snapshot = version;
+  }
+
+  long snapshot() {
+    return snapshot;
+  }
+
+  /** Any thread. */
+  @Nullable PostgresWorkspace engineOrNull() {
+    return engine;
+  }
+
+  int count() {
+    return chain.size() - 1;
+  }
+
+  byte[] digest() {
+    return chain.get(count()).digest;
+  }
+
+  Map<String, SequenceState> sequences() {
+    return chain.get(count()).sequences;
+  }
+
+  /**
+   * Whether it has effects that this replica has run itself, so that the engine has all their
+   * locks.
+   */
+  boolean hasTenure() {
+    return count() > 0 && !isRestored;
+  }
+
+  /** Undoes the effects after a position; false if it does not have those before. */
+  boolean moveTo(Position position) throws SQLException {
+    int count = position.count();
+    if (count < 0
+        || count > count()
+        || !Arrays.equals(chain.get(count).digest, position.digest())) {
+      return false;
+    } else if (count == count()) {
+      return true;
+    } else if (count == 0) {
+      undoAll();
+      return true;
+    }
+    int depth = savepoints.indexOf(count);
+    if (depth >= 0) {
+      savepoints.subList(depth + 1, savepoints.size()).clear();
+      undoStatement();
+    }
+    return depth >= 0;
+  }
+
+  /**
+   * The engine, with a savepoint to which {@link #undoStatement} returns.
+   *
+   * @param wanted the counts at which earlier savepoints are kept
+   */
+  PostgresWorkspace begin(String schema, boolean readsCommitted, List<Integer> wanted)
+      throws SQLException {
+    PostgresWorkspace open = engine == null ? engines.open(schema, readsCommitted) : engine;
+    engine = open;
+    Set<Integer> kept = new HashSet<>(wanted);
+    int depth = 0;
+    while (depth < savepoints.size()
+        && (savepoints.get(depth) == count() || kept.contains(savepoints.get(depth)))) {
+      depth++;
+    }
+    if (depth < savepoints.size()) {
+      open.release(depth);
+      savepoints.subList(depth, savepoints.size()).clear();
+    }
+    if (!savepoints.contains(count())) {
+      open.savepoint(savepoints.size());
+      savepoints.add(count());
+    }
+    return open;
+  }
+
+  /** Returns to the last savepoint. */
+  void undoStatement() throws SQLException {
+    int depth = savepoints.size() - 1;
+    Objects.requireNonNull(engine).rollBackTo(depth);
+    chain.subList(savepoints.get(depth) + 1, chain.size()).clear();
+  }
+
+  /** Adds the effect of the statement that was just run, or whose rows were written. */
+  void add(byte[] effect, Map<String, SequenceState> set, boolean wasRestored) {
+    Map<String, SequenceState> sequences = sequences();
+    if (!set.isEmpty()) {
+      sequences = new TreeMap<>(sequences);
+      sequences.putAll(set);
+    }
+    chain.add(new Link(Certificate.link(digest(), effect), sequences));
+    isRestored |= wasRestored;
+  }
+
+  /** Frees its locks. Only a pinned snapshot stays. */
+  void undoAll() {
+    PostgresWorkspace open = engine;
+    if (open == null || snapshot == Header.NO_SNAPSHOT) {
+      end();
+      return;
+    }
+    try {
+      open.rewind();
+      forget();
+    } catch (SQLException e) {
+      end();
+    }
+  }
+
+  void commit() throws SQLException {
+    try {
+      Objects.requireNonNull(engine).commit();
+    } finally {
+      end();
+    }
+  }
+
+  void end() {
+    PostgresWorkspace open = engine;
+    engine = null;
+    snapshot = Header.NO_SNAPSHOT;
+    forget();
+    if (open != null) {
+      open.rollback();
+    }
+  }
+
+  private void forget() {
+    chain.subList(1, chain.size()).clear();
+    savepoints.clear();
+    isRestored = false;
+  }
+}

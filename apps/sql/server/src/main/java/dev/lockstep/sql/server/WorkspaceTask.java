@@ -1,0 +1,117 @@
+package dev.lockstep.sql.server;
+
+import dev.lockstep.sql.message.CommitteeMessage.Reply;
+import dev.lockstep.sql.message.CommitteeMessage.Request;
+import dev.lockstep.sql.message.CommitteeMessage.Run;
+import dev.lockstep.sql.message.CommitteeMessage.Turn;
+import dev.lockstep.sql.server.engine.PostgresWorkspace;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request that a workspace is to carry out, and the means to stop its statement. Safe for any
+ * number of threads.
+ */
+@NullMarked
+final class WorkspaceTask {
+  /**
+   * How long a replica other than the master waits for a lock. Its holder may be about to give it
+   * up there.
+   */
+  private static final long CONFIRM_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private static final long BRIEF_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
+
+  /** How often the master says that it waits. */
+  private static final long WAITING_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Why its statement was stopped. */
+  enum Stop {
+    NONE,
+    /** A later request or the order wants the workspace. */
+    INTERRUPTED,
+    BLOCKED,
+    TOO_LARGE
+  }
+
+  final Request request;
+  final int bytes;
+  final Consumer<Reply> replies;
+
+  private @Nullable PostgresWorkspace executing;
+  private Stop stop = Stop.NONE;
+  private boolean isPatient;
+  private long patienceNanos;
+  private long lookNanos;
+
+  WorkspaceTask(Request request, int bytes, Consumer<Reply> replies) {
+    this.request = request;
+    this.bytes = bytes;
+    this.replies = replies;
+  }
+
+  synchronized Stop stop() {
+    return stop;
+  }
+
+  /** The statement ends with the next {@link #cancelIfStopped}. */
+  synchronized void stop(Stop why) {
+    stop = stop == Stop.INTERRUPTED ? stop : why;
+  }
+
+  /** It is run again, if it was stopped for this reason. */
+  synchronized void reset(Stop why) {
+    stop = stop == why ? Stop.NONE : stop;
+  }
+
+  /**
+   * The client's statement begins. Only that is ever cancelled.
+   *
+   * @param holdsOthersUp whether others wait while it waits for a lock
+   */
+  synchronized void begin(PostgresWorkspace engine, boolean holdsOthersUp) {
+    Turn turn = ((Run) request.work()).turn();
+    executing = engine;
+    isPatient = turn == Turn.LEAD && !holdsOthersUp;
+    patienceNanos = isPatient ? WAITING_NANOS : turn == Turn.CONFIRM ? CONFIRM_NANOS : BRIEF_NANOS;
+    lookNanos = System.nanoTime() + patienceNanos;
+  }
+
+  synchronized void end() {
+    executing = null;
+  }
+
+  /** Whether it is time to find out if it waits for a lock. */
+  synchronized boolean isDue(long now) {
+    return executing != null && stop == Stop.NONE && now - lookNanos >= 0;
+  }
+
+  /**
+   * Takes the engine's processes that wait for a lock. Returns whether the client is to hear that
+   * it is one of them.
+   */
+  synchronized boolean look(Set<Integer> blocked, long now) {
+    if (executing == null || !isDue(now)) {
+      return false;
+    }
+    boolean waits = blocked.contains(executing.process());
+    lookNanos = now + Math.max(patienceNanos, CONFIRM_NANOS);
+    if (waits && !isPatient) {
+      stop(Stop.BLOCKED);
+    }
+    return waits && isPatient;
+  }
+
+  /**
+   * A cancellation that comes between two statements of a batch is lost, so this is called again
+   * and again.
+   */
+  synchronized void cancelIfStopped() {
+    if (executing != null && stop != Stop.NONE) {
+      executing.cancel();
+    }
+  }
+}

@@ -1,0 +1,631 @@
+package dev.lockstep.sql.server;
+
+import dev.lockstep.sql.message.Certificate;
+import dev.lockstep.sql.message.CommitteeMessage;
+import dev.lockstep.sql.message.CommitteeMessage.End;
+import dev.lockstep.sql.message.CommitteeMessage.Header;
+import dev.lockstep.sql.message.CommitteeMessage.Reply;
+import dev.lockstep.sql.message.CommitteeMessage.Request;
+import dev.lockstep.sql.message.CommitteeMessage.Run;
+import dev.lockstep.sql.message.CommitteeMessage.State;
+import dev.lockstep.sql.message.CommitteeMessage.Turn;
+import dev.lockstep.sql.message.Drawn;
+import dev.lockstep.sql.message.Isolation;
+import dev.lockstep.sql.message.Notes;
+import dev.lockstep.sql.message.SqlFailure;
+import dev.lockstep.sql.message.Standing;
+import dev.lockstep.sql.message.StepResult;
+import dev.lockstep.sql.server.engine.Engine;
+import java.security.SecureRandom;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The transactions that this replica runs for their committees, each on a thread of its own while
+ * it has a request. The order never waits for one that it has not stopped. All state is guarded by
+ * this object's monitor, but for the workspace of a running request.
+ */
+@NullMarked
+final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Workspaces.class);
+  private static final SecureRandom TENURES = new SecureRandom();
+  private static final int OVER_MAX = 4096;
+  private static final long TICK_MILLIS = 20;
+
+  /** How long a request waits for commits that this replica lacks, and for its pin. */
+  private static final long BEHIND_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** How long the order waits for a statement that begins at a pin. By then it has its snapshot. */
+  private static final long HEAD_START_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /**
+   * A transaction outlives its connection briefly, because this replica may not have executed its
+   * commit yet.
+   */
+  private static final long CLOSED_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /**
+   * Of a snapshot that no request has asked for. Replicas outside the committee keep it in case
+   * they are needed.
+   */
+  private static final long UNUSED_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+  /** A client's connection. */
+  static final class Owner {
+    private volatile long expiryNanos;
+
+    void heard() {
+      expiryNanos = System.nanoTime() + SILENT_NANOS;
+    }
+
+    void closed() {
+      expiryNanos = System.nanoTime() + CLOSED_NANOS;
+    }
+  }
+
+  private final class Slot {
+    private final TransactionKey key;
+    private final Workspace workspace = new Workspace(database.workspaces());
+    private final long madeNanos = System.nanoTime();
+    private @Nullable Owner owner;
+    private @Nullable WorkspaceTask task;
+    private @Nullable WorkspaceTask running;
+    private boolean hasThread;
+    private boolean isLeased;
+    private int pinnedAttempt;
+    private long pinnedVersion;
+    private int attempt;
+
+    Slot(TransactionKey key) {
+      this.key = key;
+    }
+  }
+
+  private final int self;
+  private final Database database;
+  private final Verification verification;
+  private final SqlSettings settings;
+  private final SpeculationBudget budget;
+  private final MemoryGuard memory;
+  private final Consumer<DatabaseBroken> onBroken;
+  private final ExecutorService threads;
+  private final ScheduledExecutorService timer;
+  private final Overlaps overlaps = new Overlaps();
+  private final Map<TransactionKey, Slot> slots = new LinkedHashMap<>();
+  private final Set<TransactionKey> over = new LinkedHashSet<>();
+
+  private volatile @Nullable Standing standing;
+  private volatile long announced;
+  private volatile long tenure = newTenure();
+  private volatile Drawn drawnInLease = Drawn.NONE;
+  private boolean isLeased;
+  private boolean isHeld;
+  private boolean isVerified = true;
+  private boolean isTicking;
+  private boolean isClosed;
+
+  Workspaces(
+      int self,
+      Database database,
+      Verification verification,
+      SqlSettings settings,
+      SpeculationBudget budget,
+      MemoryGuard memory,
+      Consumer<DatabaseBroken> onBroken) {
+    this.self = self;
+    this.database = database;
+    this.verification = verification;
+    this.settings = settings;
+    this.budget = budget;
+    this.memory = memory;
+    this.onBroken = onBroken;
+    AtomicInteger number = new AtomicInteger();
+    threads =
+        FewThreads.upTo(
+            2 * settings.transactionsMax(),
+            FewThreads.daemons(() -> "lockstep-" + self + "-sql-work-" + number.incrementAndGet()));
+    timer =
+        Executors.newSingleThreadScheduledExecutor(
+            FewThreads.daemons(() -> "lockstep-" + self + "-sql-locks"));
+  }
+
+  private static long newTenure() {
+    return TENURES.nextLong() | 1;
+  }
+
+  long tenure() {
+    return tenure;
+  }
+
+  /** Before locks are freed whose transaction may still be committed. */
+  void endTenure() {
+    tenure = newTenure();
+  }
+
+  @Override
+  public long version() {
+    return announced;
+  }
+
+  @Override
+  public Overlaps overlaps() {
+    return overlaps;
+  }
+
+  @Override
+  public Drawn drawnInLease() {
+    return drawnInLease;
+  }
+
+  /** Null while this replica has nothing to say. */
+  synchronized @Nullable Standing standing() {
+    Standing now = isVerified ? standing : null;
+    return now == null
+        ? null
+        : new Standing(
+            now.version(),
+            Math.max(now.timeMicros(), ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now())),
+            now.notified(),
+            now.turn(),
+            now.replicas());
+  }
+
+  /** Takes a client's request. Any thread. */
+  void request(UUID client, Owner owner, WorkspaceTask task) {
+    Reply refusal =
+        take(new TransactionKey(client, task.request.header().transaction()), owner, task);
+    if (refusal != null) {
+      reply(task, refusal);
+    }
+  }
+
+  private synchronized @Nullable Reply take(TransactionKey key, Owner owner, WorkspaceTask task) {
+    Request request = task.request;
+    boolean ends = request.work() instanceof End;
+    Slot slot = slots.get(key);
+    if (ends) {
+      remember(key);
+    }
+    if (slot == null && (ends || over.contains(key) || standing() == null || isClosed)) {
+      return Reply.of(request, ends ? State.DONE : over.contains(key) ? State.GONE : State.AGAIN);
+    } else if (slot == null && !makesRoom(key.client())) {
+      return Reply.of(
+          request,
+          State.DONE,
+          0,
+          new StepResult.Failed(OpenTransactions.tooMany(settings)),
+          Notes.NONE);
+    } else if (!ends && !budget.hasRoom(key.client(), task.bytes)) {
+      return Reply.of(request, State.DONE, 0, SpeculationBudget.NO_ROOM, Notes.NONE);
+    }
+    Slot taker = slot == null ? add(key) : slot;
+    if (request.attempt() > taker.attempt) {
+      taker.attempt = request.attempt();
+      taker.owner = owner;
+      setTask(taker, task);
+      if (!taker.hasThread && !isClosed) {
+        taker.hasThread = true;
+        threads.execute(() -> serve(taker));
+      }
+    }
+    return null;
+  }
+
+  private void setTask(Slot slot, @Nullable WorkspaceTask task) {
+    if (slot.task != null) {
+      budget.give(slot.key.client(), slot.task.bytes);
+    }
+    if (task != null) {
+      budget.take(slot.key.client(), task.bytes);
+    }
+    if (slot.running != null) {
+      slot.running.stop(WorkspaceTask.Stop.INTERRUPTED);
+    }
+    slot.task = task;
+    notifyAll();
+  }
+
+  private Slot add(TransactionKey key) {
+    if (!isTicking) {
+      isTicking = true;
+      Future<?> unused =
+          timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+    Slot slot = new Slot(key);
+    slots.put(key, slot);
+    return slot;
+  }
+
+  /**
+   * Snapshots that nobody has used give way, the oldest first. A replay leaves those of
+   * transactions that were rolled back.
+   */
+  private boolean makesRoom(UUID client) {
+    for (Iterator<Slot> oldest = slots.values().iterator();
+        oldest.hasNext() && !hasRoom(client); ) {
+      Slot slot = oldest.next();
+      if (slot.owner == null && !slot.hasThread && !slot.isLeased) {
+        oldest.remove();
+        slot.workspace.end();
+      }
+    }
+    return hasRoom(client);
+  }
+
+  private boolean hasRoom(UUID client) {
+    return slots.size() < settings.transactionsMax()
+        && slots.keySet().stream().filter(key -> key.client().equals(client)).count()
+            < settings.transactionsPerClientMax();
+  }
+
+  private void remember(TransactionKey key) {
+    over.add(key);
+    if (over.size() > OVER_MAX) {
+      over.remove(over.iterator().next());
+    }
+  }
+
+  private static void reply(WorkspaceTask task, Reply reply) {
+    if (task.request.attempt() != Request.UNANSWERED) {
+      task.replies.accept(reply);
+    }
+  }
+
+  private void serve(Slot slot) {
+    while (true) {
+      WorkspaceTask task;
+      State refusal;
+      long version;
+      synchronized (this) {
+        task = slot.task;
+        if (task == null) {
+          slot.hasThread = false;
+          return;
+        }
+        refusal = awaitTurn(slot, task);
+        if (!task.equals(slot.task)) {
+          continue;
+        }
+        task.reset(WorkspaceTask.Stop.INTERRUPTED);
+        slot.running = refusal == null ? task : null;
+        version = versionFor(slot, task);
+      }
+      Reply reply =
+          refusal == null ? carryOut(slot, task, version) : Reply.of(task.request, refusal);
+      synchronized (this) {
+        slot.running = null;
+        if (reply != null && task.equals(slot.task)) {
+          setTask(slot, null);
+        }
+        if (task.request.work() instanceof End) {
+          slots.remove(slot.key, slot);
+        }
+        notifyAll();
+      }
+      if (reply != null) {
+        reply(task, reply);
+      }
+    }
+  }
+
+  private long versionFor(Slot slot, WorkspaceTask task) {
+    if (!(task.request.work() instanceof Run run) || standing == null) {
+      return 0;
+    }
+    return run.turn() == Turn.LEAD
+        ? standing.version()
+        : run.turn() == Turn.TOGETHER ? slot.pinnedVersion : run.version();
+  }
+
+  /**
+   * Waits until the task may use the engine, or another has taken its place. Returns why it is
+   * refused, if it is.
+   */
+  private @Nullable State awaitTurn(Slot slot, WorkspaceTask task) {
+    Request request = task.request;
+    long since = System.nanoTime();
+    while (task.equals(slot.task)) {
+      Standing now = standing();
+      if (request.work() instanceof End && !isHeld) {
+        return null;
+      } else if (!isHeld && !overlaps.isOpen() && now != null) {
+        Header header = request.header();
+        boolean awaitsSnapshot =
+            header.isPinned()
+                && slot.workspace.snapshot() == Header.NO_SNAPSHOT
+                && now.version() <= header.snapshot();
+        boolean isBehind =
+            request.work() instanceof Run run
+                && (run.turn() == Turn.TOGETHER
+                    ? slot.pinnedAttempt != request.attempt()
+                    : now.version() < run.version());
+        if (isLeased && !slot.isLeased && !header.isPinned()) {
+          return State.LEASED;
+        } else if (!awaitsSnapshot && !isBehind) {
+          return null;
+        }
+      }
+      if (System.nanoTime() - since > BEHIND_NANOS && !isHeld && !overlaps.isOpen()) {
+        return State.AGAIN;
+      }
+      await(TICK_MILLIS * 10);
+    }
+    return null;
+  }
+
+  private @Nullable Reply carryOut(Slot slot, WorkspaceTask task, long version) {
+    memory.begin(() -> task.stop(WorkspaceTask.Stop.TOO_LARGE));
+    try {
+      return new WorkspaceRequest(
+              database, verification, this, slot.key.client(), slot.workspace, task)
+          .carryOut(version);
+    } catch (DatabaseBroken e) {
+      onBroken.accept(e);
+    } catch (SQLException e) {
+      if (database.engine().kindOf(e) == Engine.FailureKind.FATAL) {
+        onBroken.accept(new DatabaseBroken("the database failed", e));
+      } else if (database.engine().kindOf(e) == Engine.FailureKind.STATEMENT) {
+        return lost(
+            slot,
+            task,
+            TransactionRun.failureOf(database, e)); // such as a setting that it does not take
+      }
+    } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+      LOG.debug("replica {}: a step of {} failed", self, slot.key, e);
+      return lost(slot, task, TransactionRun.stumbled(e));
+    } finally {
+      memory.end();
+    }
+    undo(slot);
+    return Reply.of(task.request, State.AGAIN);
+  }
+
+  private Reply lost(Slot slot, WorkspaceTask task, SqlFailure failure) {
+    undo(slot);
+    return Reply.of(task.request, State.DONE, 0, new StepResult.Failed(failure), Notes.NONE);
+  }
+
+  /** Frees the locks of a transaction that has not asked for that. */
+  private void undo(Slot slot) {
+    if (slot.workspace.hasTenure()) {
+      endTenure();
+    }
+    slot.workspace.undoAll();
+  }
+
+  /** Ends statements that are to stop or must not wait, and transactions whose clients are gone. */
+  private void tick() {
+    long now = System.nanoTime();
+    List<WorkspaceTask> running = new ArrayList<>();
+    synchronized (this) {
+      for (Slot slot : List.copyOf(slots.values())) {
+        if (now - (slot.owner == null ? slot.madeNanos + UNUSED_NANOS : slot.owner.expiryNanos)
+            > 0) {
+          expire(slot);
+        }
+        if (slot.running != null) {
+          running.add(slot.running);
+        }
+      }
+    }
+    try {
+      Set<Integer> blocked =
+          running.stream().anyMatch(task -> task.isDue(now))
+              ? database.workspaces().blocked()
+              : Set.of();
+      running.stream()
+          .filter(task -> task.look(blocked, now))
+          .forEach(task -> reply(task, Reply.of(task.request, State.WAITING)));
+    } catch (SQLException | RuntimeException e) {
+      LOG.debug("replica {} cannot tell which statements wait for locks", self, e);
+    }
+    running.forEach(WorkspaceTask::cancelIfStopped);
+  }
+
+  /** A client that comes back can restore it. */
+  private void expire(Slot slot) {
+    if (slot.attempt != Request.UNANSWERED && !isClosed) {
+      Header header =
+          new Header(
+              slot.key.number(),
+              Isolation.READ_COMMITTED,
+              false,
+              false,
+              Header.NO_SNAPSHOT,
+              0,
+              0,
+              0);
+      slot.attempt = Request.UNANSWERED;
+      setTask(
+          slot,
+          new WorkspaceTask(
+              new Request(
+                  header,
+                  slot.attempt,
+                  new CommitteeMessage.Position(0, Certificate.start(), List.of()),
+                  new End(true)),
+              0,
+              reply -> {}));
+      if (!slot.hasThread) {
+        slot.hasThread = true;
+        threads.execute(() -> serve(slot));
+      }
+    }
+  }
+
+  private void await(long millis) {
+    try {
+      wait(millis);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while a statement was waiting or ending", e);
+    }
+  }
+
+  // ---- for the order
+
+  /**
+   * A command is over, and requests go on. The standing is null without {@link Ability#COMMITTEE}.
+   */
+  synchronized void resume(@Nullable Standing now, @Nullable SchemaLease lease) {
+    standing = now;
+    announced = now == null ? 0 : now.version();
+    isLeased = lease != null;
+    drawnInLease = lease == null || now == null ? Drawn.NONE : lease.drawn();
+    isHeld = false;
+    overlaps.close();
+    notifyAll();
+  }
+
+  /** A commit is about to become visible. */
+  void announce(long version) {
+    announced = version;
+  }
+
+  synchronized void setVerified(boolean verified) {
+    isVerified = verified;
+    notifyAll();
+  }
+
+  /** Takes a transaction's snapshot. */
+  void pin(TransactionKey key, long version, boolean isInLease) throws SQLException {
+    Slot slot;
+    synchronized (this) {
+      slot = slots.get(key);
+      if (over.contains(key)
+          || !isVerified
+          || (slot == null
+              ? !makesRoom(key.client())
+              : slot.running != null || slot.workspace.engineOrNull() != null)) {
+        return;
+      }
+      slot = slot == null ? add(key) : slot;
+      slot.isLeased = isInLease;
+      slot.workspace.pin(version);
+    }
+  }
+
+  /**
+   * Lets a request that has waited for this point of the order begin, and gives it a head start.
+   */
+  synchronized void start(TransactionKey key, int attempt, long version) {
+    Slot slot = slots.get(key);
+    if (slot != null && slot.pinnedAttempt < attempt) {
+      slot.pinnedAttempt = attempt;
+      slot.pinnedVersion = version;
+      notifyAll();
+      long since = System.nanoTime();
+      while (slot.task != null
+          && slot.attempt == attempt
+          && System.nanoTime() - since < HEAD_START_NANOS) {
+        await(TICK_MILLIS);
+      }
+    }
+  }
+
+  /** Takes a transaction out of here; the caller ends it. Null if this replica has none. */
+  @Nullable Workspace seize(TransactionKey key) {
+    Slot slot;
+    synchronized (this) {
+      remember(key);
+      slot = slots.remove(key);
+      if (slot == null) {
+        return null;
+      }
+      setTask(slot, null);
+    }
+    awaitStopped(List.of(slot));
+    return slot.workspace;
+  }
+
+  /**
+   * Until the end of the command no statement runs. Those that were running are undone, and run
+   * again later.
+   */
+  void hold() {
+    held();
+  }
+
+  private List<Slot> held() {
+    List<Slot> all;
+    synchronized (this) {
+      isHeld = true;
+      all = List.copyOf(slots.values());
+    }
+    awaitStopped(all);
+    return all;
+  }
+
+  private void awaitStopped(List<Slot> some) {
+    while (true) {
+      List<WorkspaceTask> running;
+      synchronized (this) {
+        running = some.stream().map(slot -> slot.running).filter(Objects::nonNull).toList();
+        if (running.isEmpty()) {
+          return;
+        }
+        running.forEach(task -> task.stop(WorkspaceTask.Stop.INTERRUPTED));
+        await(1);
+      }
+      running.forEach(WorkspaceTask::cancelIfStopped);
+    }
+  }
+
+  /** Like {@link #hold}, and no transaction has a lock. */
+  void giveWay() {
+    List<Slot> all = held();
+    synchronized (this) {
+      all.stream().filter(slot -> slot.workspace.count() > 0).forEach(this::undo);
+    }
+  }
+
+  /** Like {@link #hold}, and no transaction is open in the engine. */
+  void endAll() {
+    List<Slot> all = held();
+    synchronized (this) {
+      for (Slot slot : all) {
+        if (slot.workspace.hasTenure()) {
+          endTenure();
+        }
+        slot.workspace.end();
+        if (slot.owner == null) {
+          slots.remove(slot.key);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    synchronized (this) {
+      isClosed = true;
+      slots.values().forEach(slot -> setTask(slot, null));
+    }
+    endAll();
+    threads.shutdown();
+    timer.shutdown();
+  }
+}

@@ -1,0 +1,362 @@
+package dev.lockstep.sql.server.engine;
+
+import dev.lockstep.sql.message.Drawn;
+import dev.lockstep.sql.message.Notification;
+import dev.lockstep.sql.message.SqlParameter;
+import dev.lockstep.sql.message.SqlStatement;
+import java.security.SecureRandom;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
+
+/**
+ * An engine transaction whose statements report all that they do. It keeps their locks, and can be
+ * committed as it is. One thread at a time, but for {@link #cancel}.
+ */
+@NullMarked
+public final class PostgresWorkspace {
+  /**
+   * What statements run under.
+   *
+   * @param room how many bytes one may report
+   * @param plansForValues whether the planner looks at the values of parameters
+   */
+  public record Context(
+      Map<String, String> settings,
+      int lockMillis,
+      int room,
+      long timeMicros,
+      long seed,
+      Map<String, Boolean> answers,
+      boolean plansForValues) {}
+
+  /**
+   * What a statement has done.
+   *
+   * @param notifications without their origin
+   * @param statements see {@link PostgresSessionFunctions#EXECUTE_LATER}
+   */
+  public record Trace(
+      RowChanges rows,
+      List<Notification> notifications,
+      List<String> lockCalls,
+      List<String> statements) {}
+
+  private record Told(long at, char kind, String schema, String name, String content) {}
+
+  private static final SecureRandom TAGS = new SecureRandom();
+  private static final String OWN = EngineControl.OWN_SCHEMA;
+  private static final String ENTER =
+      """
+      SELECT pg_catalog.set_config('lockstep.recording', 'on', true), pg_catalog.set_config('lockstep.tag', ?, true),
+        pg_catalog.set_config('lockstep.used', '0', true), pg_catalog.set_config('lockstep.room', ?, true),
+        pg_catalog.set_config('lock_timeout', ?, true), pg_catalog.set_config('plan_cache_mode', ?, true),
+        pg_catalog.set_config('lockstep.time', ?, true), pg_catalog.set_config('lockstep.statement_seed', pg_catalog.set_config('lockstep.seed', ?, true), true),
+        pg_catalog.set_config('lockstep.calls', '', true), pg_catalog.set_config('lockstep.answers', pg_catalog.jsonb_object(?::text[], ?::text[])::text, true),
+      """
+          + PostgresSettings.ASSIGNMENTS;
+
+  /** Only a function that names Lockstep's own table can have filled it. */
+  private static final String LEAVE =
+      "WITH forged AS (DELETE FROM "
+          + OWN
+          + ".written) SELECT pg_catalog.current_setting('lockstep.used')::bigint, pg_catalog.current_setting('search_path')";
+
+  private static final String TABLES =
+      """
+      SELECT DISTINCT n.nspname, c.relname FROM pg_catalog.pg_locks l
+      JOIN pg_catalog.pg_class c ON c.oid = l.relation JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace
+      WHERE l.pid = pg_catalog.pg_backend_pid() AND c.relkind IN ('r', 'p') AND"""
+          + PostgresEngine.OURS;
+
+  /** {@link RowLock#keyOf} in SQL. */
+  private static final String KEY =
+      "(('x' || pg_catalog.left(pg_catalog.encode(pg_catalog.sha256(pg_catalog.convert_to(%s, 'UTF8')), 'hex'), 16))::bit(64)::int8 | 1)";
+
+  private final PostgresControl control;
+  private final PostgresTransaction transaction;
+  private final JdbcConnection connection;
+  private final int process;
+  private final String tag = Long.toHexString(TAGS.nextLong()) + Long.toHexString(TAGS.nextLong());
+  private final List<Told> told = new ArrayList<>();
+
+  /** Statements that travel with the next {@link #enter}. */
+  private final StringBuilder pending = new StringBuilder();
+
+  private @Nullable Context entered;
+
+  PostgresWorkspace(
+      PostgresControl control, PostgresTransaction transaction, boolean readsCommitted)
+      throws SQLException {
+    this.control = control;
+    this.transaction = transaction;
+    connection = transaction.connection();
+    process = connection.jdbc().unwrap(PGConnection.class).getBackendPID();
+    connection.listen(this::hear);
+    if (readsCommitted) {
+      pending.append("SET TRANSACTION ISOLATION LEVEL READ COMMITTED; ");
+    }
+  }
+
+  /** Where statements are executed, between {@link #enter} and {@link #trace}. */
+  public EngineTransaction transaction() {
+    return transaction;
+  }
+
+  /** The number by which {@link PostgresWorkspaces#blocked} knows it. */
+  public int process() {
+    return process;
+  }
+
+  /** Sets the savepoint of a depth, with the next {@link #enter}. */
+  public void savepoint(int depth) {
+    pending.append("SAVEPOINT s_").append(depth).append("; ");
+  }
+
+  /** Releases the savepoint of a depth and those above it, with the next {@link #enter}. */
+  public void release(int depth) {
+    pending.append("RELEASE s_").append(depth).append("; ");
+  }
+
+  /** Undoes what was done since the savepoint of a depth. */
+  public void rollBackTo(int depth) throws SQLException {
+    entered = null;
+    transaction.rollbackTo(String.valueOf(depth));
+  }
+
+  /** Undoes everything, but keeps the snapshot of {@link PostgresWorkspaces#pin}. */
+  public void rewind() throws SQLException {
+    entered = null;
+    transaction.rewind();
+  }
+
+  /** Prepares for a statement, in one round trip at most. */
+  public void enter(String schema, Context context) throws SQLException {
+    told.clear();
+    if (!pending.isEmpty() || !context.equals(entered)) {
+      List<Object> values =
+          new ArrayList<>(
+              List.of(
+                  tag,
+                  "" + context.room,
+                  "" + context.lockMillis,
+                  context.plansForValues ? "force_custom_plan" : "force_generic_plan",
+                  Instant.EPOCH.plus(context.timeMicros, ChronoUnit.MICROS).toString(),
+                  context.timeMicros + " " + context.seed,
+                  context.answers.keySet().toArray(new String[0]),
+                  context.answers.values().stream().map(String::valueOf).toArray(String[]::new)));
+      values.addAll(PostgresSettings.values(context.settings));
+      String sql = pending + ENTER;
+      pending.setLength(0);
+      connection.runPrepared(sql, values);
+      entered = context;
+    }
+    transaction.useSchemaIfOther(schema);
+  }
+
+  private void hear(ServerErrorMessage message) {
+    String text = message.getMessage();
+    if (text != null && text.startsWith(tag)) {
+      long at = Long.parseLong(text.substring(tag.length() + 1));
+      forgetFrom(at);
+      told.add(
+          new Told(
+              at,
+              text.charAt(tag.length()),
+              Objects.toString(message.getSchema(), ""),
+              Objects.toString(message.getTable(), ""),
+              Objects.toString(message.getDetail(), "")));
+    }
+  }
+
+  private void forgetFrom(long at) {
+    while (!told.isEmpty() && told.get(told.size() - 1).at >= at) {
+      told.remove(told.size() - 1);
+    }
+  }
+
+  /**
+   * What was done since {@link #enter}, with the locks that go with its rows.
+   *
+   * @param ranCode whether a function or a trigger of the application may have run
+   */
+  public Trace trace(boolean ranCode) throws SQLException {
+    if (ranCode) {
+      PostgresCatalog.each(
+          connection.jdbc(), LEAVE, row -> leave(row.getLong(1), row.getString(2)));
+    }
+    Trace trace =
+        new Trace(new RowChanges(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    for (Told each : told) {
+      switch (each.kind) {
+        case 'N' -> trace.notifications.add(new Notification(each.name, each.content, 0));
+        case 'L' -> trace.lockCalls.add(each.content);
+        case 'S' -> trace.statements.add(each.content);
+        default ->
+            PostgresTransactionControl.count(
+                control,
+                trace.rows,
+                DatabaseSchema.name(each.schema, each.name),
+                each.content,
+                each.kind == '+' ? 1 : -1);
+      }
+    }
+    told.clear();
+    trace
+        .rows
+        .locks()
+        .addAll(
+            new PostgresLocks(control.layout(), connection)
+                .ofReportedRows(trace.rows, this::useFixedSettings));
+    return trace;
+  }
+
+  private void leave(long used, String path) throws SQLException {
+    forgetFrom(used);
+    if (told.stream().anyMatch(each -> each.kind == 'S' && !each.schema.equals(path))) {
+      throw new SQLException(
+          "a function that ends with EXECUTE cannot have a search_path of its own", "0A000");
+    }
+  }
+
+  private void useFixedSettings() throws SQLException {
+    if (entered != null && !entered.settings.isEmpty()) {
+      PostgresSettings.apply(connection, Map.of());
+      entered = null;
+    }
+  }
+
+  /** The tables that its statements have used, as {@link RowLock}s name them. */
+  public Set<String> tables() throws SQLException {
+    Set<String> tables = new TreeSet<>();
+    PostgresCatalog.each(
+        connection.jdbc(),
+        TABLES,
+        row ->
+            tables.add(
+                control.layout().root(DatabaseSchema.name(row.getString(1), row.getString(2)))));
+    return tables;
+  }
+
+  /**
+   * Writes the rows of a statement that ran elsewhere, and locks those that it has locked by their
+   * keys.
+   */
+  public void restore(RowChanges changes, Set<RowLock> explicit) throws SQLException {
+    transaction.control().apply(changes);
+    Map<RowLock, List<RowLock>> byTable =
+        explicit.stream()
+            .filter(lock -> lock.key() != RowLock.WHOLE)
+            .collect(Collectors.groupingBy(lock -> lock.on(RowLock.WHOLE)));
+    for (Map.Entry<RowLock, List<RowLock>> each : byTable.entrySet()) {
+      String table = each.getKey().table();
+      connection.run(
+          "SELECT FROM %s WHERE %s IN (%s) FOR %s"
+              .formatted(
+                  table,
+                  KEY.formatted(LockTargets.text("", control.layout().locks().key(table))),
+                  each.getValue().stream()
+                      .map(lock -> "" + lock.key())
+                      .collect(Collectors.joining(", ")),
+                  each.getKey().mode().name().replace('_', ' ')));
+    }
+  }
+
+  /** Checks the deferred constraints now. */
+  public void checkDeferred() throws SQLException {
+    connection.execute("SET CONSTRAINTS ALL IMMEDIATE", List.of(), 0, SqlStatement.Keys.NONE);
+  }
+
+  /**
+   * Gives {@code currval} and {@code lastval} a session's values. It moves the engine's sequences.
+   */
+  public void recall(Drawn drawn) throws SQLException {
+    connection.run("DISCARD SEQUENCES");
+    for (Map.Entry<String, Long> each : drawn.values().entrySet()) {
+      boolean isLast = each.getKey().equals(drawn.last());
+      connection.runPrepared(
+          "SELECT pg_catalog.setval(?::regclass, ?, ?)",
+          List.of(each.getKey(), each.getValue(), !isLast));
+      if (isLast) {
+        connection.runPrepared("SELECT pg_catalog.nextval(?::regclass)", List.of(each.getKey()));
+      }
+    }
+  }
+
+  /**
+   * What {@code currval} gives for sequences that a statement has moved, and which of them {@code
+   * lastval} means.
+   */
+  public Drawn drawn(Set<String> moved) throws SQLException {
+    Map<String, Long> values = new TreeMap<>();
+    String last = "";
+    for (String sequence : new TreeSet<>(moved)) {
+      Object[] row =
+          connection
+              .execute(
+                  "SELECT %1$s.drawn(?), %1$s.drawn(NULL)".formatted(OWN),
+                  List.of(SqlParameter.of(sequence)),
+                  0,
+                  SqlStatement.Keys.NONE)
+              .rowsOrNull()
+              .rows()
+              .get(0);
+      if (row[0] instanceof Long value) {
+        values.put(sequence, value);
+        last = value.equals(row[1]) ? sequence : last;
+      }
+    }
+    return new Drawn(values, last);
+  }
+
+  /**
+   * The advisory lock call for which a statement was interrupted; empty if it has failed otherwise.
+   */
+  public static String question(SQLException failure) {
+    String message = interruption(failure);
+    return message.startsWith(PostgresSessionFunctions.ASKS)
+        ? message.substring(PostgresSessionFunctions.ASKS.length())
+        : "";
+  }
+
+  /** Whether a statement was interrupted because it had too much to report. */
+  public static boolean isTooLarge(SQLException failure) {
+    return interruption(failure).equals(PostgresSessionFunctions.TOO_LARGE);
+  }
+
+  private static String interruption(SQLException failure) {
+    ServerErrorMessage told =
+        failure instanceof PSQLException own ? own.getServerErrorMessage() : null;
+    return told != null && PostgresSessionFunctions.INTERRUPTION.equals(told.getSQLState())
+        ? String.valueOf(told.getMessage())
+        : "";
+  }
+
+  /** Ends the statement that runs, if one does. Any thread. */
+  public void cancel() {
+    transaction.cancel();
+  }
+
+  /** Commits all that was done. */
+  public void commit() throws SQLException {
+    transaction.commit();
+  }
+
+  /** Undoes it, unless it is committed. */
+  public void rollback() {
+    transaction.rollback();
+  }
+}

@@ -1,0 +1,184 @@
+package dev.lockstep.sql.tests.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.sql.message.Ordering;
+import dev.lockstep.sql.message.SessionMessage;
+import dev.lockstep.sql.message.SqlResult;
+import dev.lockstep.sql.message.SqlRows;
+import dev.lockstep.sql.message.StepResult;
+import dev.lockstep.sql.testkit.LocalSqlCluster;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs drawn schedules through the front and on plain PostgreSQL. {@code -Dschedules.count} and
+ * {@code -Dschedules.seed} choose others.
+ */
+@Timeout(value = 4, unit = TimeUnit.HOURS)
+class SchedulesTest {
+  private static final int REPLICAS = 4;
+
+  @TempDir Path folder;
+
+  /** What happens to the master in the middle of a schedule. */
+  private enum Fault {
+    NONE,
+    LIES,
+    DIES
+  }
+
+  @Test
+  @Tag("integration")
+  void oneReplicaDoesWhatPostgresDoes() throws Exception {
+    compare(1, 1, 40);
+  }
+
+  @Test
+  @Tag("slow")
+  void aGroupDoesWhatPostgresDoes() throws Exception {
+    compare(
+        REPLICAS, Long.getLong("schedules.seed", 1), Integer.getInteger("schedules.count", 300));
+  }
+
+  private void compare(int replicas, long first, int count) throws Exception {
+    Map<String, Integer> counts = new TreeMap<>();
+    List<String> failures = new ArrayList<>();
+    try (Front group = new Front(folder, replicas);
+        Sessions front = new Sessions(group.front, group.databases::values);
+        Sessions plain = new Sessions(group.plain(), group::plainDatabases)) {
+      for (long seed = first; seed < first + count; seed++) {
+        Schedule schedule = Schedule.draw(seed);
+        Fault fault =
+            replicas == 1
+                ? Fault.NONE
+                : seed % 150 == 0 ? Fault.DIES : seed % 50 == 0 ? Fault.LIES : Fault.NONE;
+        Sessions.History history = run(group, front, schedule, fault);
+        Explanation.Kind kind =
+            new Explanation(plain, schedule, history, fault != Fault.NONE).find();
+        counts.merge(schedule.level() + " " + kind, 1, Integer::sum);
+        counts.merge("master " + fault, 1, Integer::sum);
+        history.answers().stream()
+            .filter(answer -> answer.done() > answer.sent())
+            .forEach(answer -> counts.merge("waits", 1, Integer::sum));
+        if (kind == Explanation.Kind.NONE) {
+          failures.add(describe(schedule, fault, history));
+          System.out.println(failures.get(failures.size() - 1));
+        }
+        if ((seed - first + 1) % 100 == 0) {
+          System.out.println("[measured] " + (seed - first + 1) + " schedules: " + counts);
+        }
+      }
+      assertThat(LocalSqlCluster.compareAll(group.cluster.client()).isEqual()).isTrue();
+      assertThat(group.cluster.endings()).isEmpty();
+    }
+    assertThat(failures).isEmpty();
+    assertThat(counts.get("waits")).isGreaterThan(count / 10);
+  }
+
+  private static Sessions.History run(Front group, Sessions front, Schedule schedule, Fault fault)
+      throws Exception {
+    if (fault == Fault.NONE) {
+      return front.run(schedule, step -> {});
+    }
+    int master = master(group);
+    try {
+      return front.run(
+          schedule,
+          step -> {
+            if (step == schedule.steps().size() / 2 && fault == Fault.DIES) {
+              group.cluster.kill(master);
+            } else if (step == schedule.steps().size() / 2) {
+              group.cluster.lie(master, SchedulesTest::corrupted);
+            }
+          });
+    } finally {
+      group.cluster.lie(master, answer -> answer);
+      if (group.cluster.replica(master) == null) {
+        group.cluster.restart(master);
+        awaitAllReplicas(group);
+      }
+    }
+  }
+
+  /** A replica that has lost its files fetches a state, and replays up to a checkpoint period. */
+  private static void awaitAllReplicas(Front group) throws SQLException {
+    for (int minute = 1;
+        !LocalSqlCluster.compareAll(group.cluster.client()).silent().isEmpty();
+        minute++) {
+      System.out.println("A replica has not caught up after minute " + minute);
+      assertThat(minute).isLessThan(5);
+    }
+  }
+
+  /** The replica that answers a write first. */
+  private static int master(Front group) throws SQLException {
+    AtomicInteger first = new AtomicInteger(-1);
+    for (int replica = 0; replica < REPLICAS; replica++) {
+      int own = replica;
+      group.cluster.lie(
+          replica,
+          answer -> {
+            first.compareAndSet(-1, answer.result() instanceof StepResult.Wrote ? own : -1);
+            return answer;
+          });
+    }
+    try (Connection connection = group.front.connect()) {
+      connection.createStatement().execute("BEGIN; INSERT INTO copy VALUES (0); ROLLBACK");
+    }
+    return first.get();
+  }
+
+  /** Counts are one too high, rows are missing, and failures are hidden. */
+  private static SessionMessage.Answer corrupted(SessionMessage.Answer answer) {
+    SqlResult result =
+        answer.result().visible() instanceof StepResult.Done done
+            ? done.result()
+            : SqlResult.ofCount(0);
+    StepResult shown =
+        new StepResult.Done(
+            result.isQuery()
+                ? SqlResult.ofRows(new SqlRows(result.rowsOrNull().columns(), List.of()))
+                : SqlResult.ofCount(result.updateCount() + 1),
+            Ordering.NONE);
+    return new SessionMessage.Answer(
+        answer.transaction(),
+        answer.attempt(),
+        answer.index(),
+        answer.version(),
+        answer.result() instanceof StepResult.Wrote wrote
+            ? new StepResult.Wrote(shown, wrote.digest(), wrote.carry(), wrote.rows())
+            : shown);
+  }
+
+  private static String describe(Schedule schedule, Fault fault, Sessions.History history) {
+    StringJoiner text =
+        new StringJoiner("\n")
+            .add("seed " + schedule.seed() + " at " + schedule.level() + ", fault " + fault);
+    history
+        .answers()
+        .forEach(
+            answer ->
+                text.add(
+                    "%2d..%2d %s%s -> %s"
+                        .formatted(
+                            answer.sent(),
+                            answer.done(),
+                            (char) ('a' + answer.step().session()) + ": ",
+                            answer.step().sql(),
+                            answer.text())));
+    return text.add(history.rows()).toString();
+  }
+}

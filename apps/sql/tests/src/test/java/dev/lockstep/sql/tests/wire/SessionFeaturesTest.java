@@ -1,0 +1,243 @@
+package dev.lockstep.sql.tests.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.lockstep.sql.testkit.LocalSqlCluster;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.PGConnection;
+import org.postgresql.PGNotification;
+
+/** Locks, sequences and notifications behave through the front as they do in PostgreSQL. */
+@Timeout(60)
+@Tag("integration")
+class SessionFeaturesTest {
+  private static final String NEXT =
+      "INSERT INTO counter VALUES (%d, 1) ON CONFLICT (id) DO UPDATE SET n = counter.n + 1 RETURNING n";
+
+  @TempDir static Path folder;
+  private static Front group;
+  private Connection one;
+  private Connection other;
+
+  @BeforeAll
+  static void start() throws Exception {
+    group = new Front(folder, 4);
+    try (Connection connection = group.front.connect()) {
+      run(
+          connection,
+          """
+          CREATE TABLE counter (id int PRIMARY KEY, n int);
+          INSERT INTO counter SELECT id, 0 FROM generate_series(1, 9) id;
+          CREATE TABLE note (id serial PRIMARY KEY, counter int UNIQUE REFERENCES counter DEFERRABLE INITIALLY DEFERRED);
+          CREATE FUNCTION add_note(k int) RETURNS bigint LANGUAGE plpgsql AS $$ BEGIN
+            INSERT INTO note (counter) VALUES (k);
+            NOTIFY notes, 'added';
+            RETURN currval('note_id_seq');
+          END $$;
+          CREATE FUNCTION make(name text) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
+            EXECUTE format('CREATE TABLE %I (n int)', name);
+          END $$""");
+    }
+  }
+
+  @AfterAll
+  static void stop() throws SQLException {
+    if (group != null) {
+      try (Front closed = group) {
+        assertThat(LocalSqlCluster.compareAll(closed.cluster.client()).isEqual()).isTrue();
+        assertThat(closed.cluster.endings()).isEmpty();
+      }
+    }
+  }
+
+  @BeforeEach
+  void connect() throws SQLException {
+    one = group.front.connect();
+    other = group.front.connect();
+  }
+
+  @AfterEach
+  void close() throws SQLException {
+    one.close();
+    other.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UTC, 1", "Europe/Berlin, 11"})
+  void aWaiterDoesNotTakeTheNumberThatTheHolderHasSeen(String zone, int id) throws Exception {
+    run(one, "SET TIME ZONE '" + zone + "'; BEGIN");
+    assertThat(Front.value(one, NEXT.formatted(id))).isEqualTo("1");
+    FutureTask<String> second = waiting(other, NEXT.formatted(id));
+    run(one, "COMMIT");
+    assertThat(second.get()).isEqualTo("2");
+  }
+
+  @Test
+  void aTimeoutEndsAWaitAndASavepointMendsIt() throws Exception {
+    run(one, "BEGIN; SELECT pg_advisory_lock(1, 2); " + NEXT.formatted(2));
+    run(other, "BEGIN; SAVEPOINT s");
+    for (String setting : List.of("lock_timeout", "statement_timeout")) {
+      for (String wait : List.of(NEXT.formatted(2), "SELECT pg_advisory_lock_shared(1, 2)")) {
+        run(other, "SET LOCAL " + setting + " = 150");
+        fails(other, wait, setting.startsWith("lock") ? "55P03" : "57014");
+        run(other, "ROLLBACK TO s");
+      }
+    }
+    assertThat(Front.value(other, "SELECT n FROM counter WHERE id = 2")).isEqualTo("0");
+  }
+
+  @Test
+  void advisoryLocksWorkInAnyExpression() throws Exception {
+    assertThat(
+            Front.value(
+                one,
+                "SELECT count(*) FILTER (WHERE pg_try_advisory_lock_shared(hashtext('k' || id))) AS got FROM counter WHERE id < 4"))
+        .isEqualTo("3");
+    assertThat(
+            Front.value(
+                other,
+                "SELECT pg_try_advisory_lock(hashtext('k1')) || ' ' || pg_try_advisory_xact_lock_shared(hashtext('k1'))"))
+        .isEqualTo("false true");
+    assertThat(
+            Front.value(
+                one,
+                "SELECT pg_advisory_unlock_shared(hashtext('k2')) || ' ' || pg_advisory_unlock_shared(hashtext('k2'))"))
+        .isEqualTo("true false");
+    FutureTask<String> lock = waiting(other, "SELECT pg_advisory_lock(hashtext('k1'))");
+    run(one, "SELECT pg_advisory_unlock_all()");
+    assertThat(lock.get()).isEmpty();
+  }
+
+  @Test
+  void currvalBelongsToTheSession() throws Exception {
+    fails(one, "SELECT lastval()", "55000");
+    String first = Front.value(one, "INSERT INTO note (counter) VALUES (1) RETURNING id");
+    String second = Front.value(other, "SELECT add_note(2)");
+    assertThat(
+            Front.value(
+                one, "SELECT currval(pg_get_serial_sequence('note', 'id')) || ' ' || lastval()"))
+        .isEqualTo(first + " " + first);
+    assertThat(Front.value(other, "SELECT lastval()"))
+        .isEqualTo(second)
+        .isEqualTo(group.value("SELECT id FROM note WHERE counter = 2"));
+    run(one, "BEGIN; CREATE TABLE later (id serial); INSERT INTO later DEFAULT VALUES");
+    assertThat(Front.value(one, "SELECT lastval()")).isEqualTo("1");
+  }
+
+  @Test
+  void aStatementThatDrawsHoldsNobodyUpWhileItWaits() throws Exception {
+    run(one, "BEGIN; SELECT add_note(3)");
+    FutureTask<String> duplicate = waiting(other, "SELECT add_note(3)");
+    run(one, "SELECT add_note(4); ROLLBACK");
+    assertThat(duplicate.get()).isEqualTo(group.value("SELECT id FROM note WHERE counter = 3"));
+  }
+
+  @Test
+  void notificationsArriveOnceAtTheCommit() throws Exception {
+    run(other, "NOTIFY news, 'early'");
+    run(one, "LISTEN news");
+    run(other, "BEGIN; NOTIFY news, 'undone'; ROLLBACK");
+    run(
+        other,
+        "BEGIN; NOTIFY news, 'a'; SAVEPOINT s; NOTIFY news, 'b'; ROLLBACK TO s; NOTIFY elsewhere; NOTIFY news, 'a'");
+    run(
+        other,
+        "CREATE TABLE announced (n int); SELECT pg_notify('news', 'c'); COMMIT; NOTIFY news, 'end'");
+    List<String> payloads = new ArrayList<>();
+    while (!payloads.contains("end")) {
+      Stream.of(one.unwrap(PGConnection.class).getNotifications(0))
+          .map(PGNotification::getParameter)
+          .forEach(payloads::add);
+    }
+    assertThat(payloads).containsExactly("a", "c", "end");
+  }
+
+  @Test
+  void aDeferredConstraintFailsTheCommit() throws Exception {
+    run(one, "BEGIN; INSERT INTO note (counter) VALUES (99)");
+    fails(one, "COMMIT", "23503");
+    fails(one, "INSERT INTO note (counter) VALUES (99)", "23503");
+  }
+
+  @Test
+  void serializableRefusesWriteSkew() throws Exception {
+    for (Connection each : List.of(one, other)) {
+      run(each, "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT sum(n) FROM counter");
+    }
+    run(one, NEXT.formatted(3));
+    run(other, NEXT.formatted(4) + "; COMMIT");
+    fails(one, "COMMIT", "40001");
+  }
+
+  @Test
+  void aTransactionOutlivesTheDefinitionOfAnotherTable() throws Exception {
+    run(one, "BEGIN; " + NEXT.formatted(5) + "; SAVEPOINT s; " + NEXT.formatted(5));
+    run(other, "SELECT make('made')");
+    run(one, "INSERT INTO made VALUES (1); ROLLBACK TO s; INSERT INTO made VALUES (2)");
+    run(one, "LOCK TABLE made; " + NEXT.formatted(5) + "; COMMIT");
+    assertThat(
+            group.value("SELECT n || ' ' || (SELECT sum(n) FROM made) FROM counter WHERE id = 5"))
+        .isEqualTo("2 2");
+    fails(one, "SELECT make('t' || id) FROM counter", "0A000");
+  }
+
+  @Test
+  void aTransactionFailsIfItsOwnTableIsEmptied() throws Exception {
+    run(
+        other,
+        "CREATE TABLE emptied (id int PRIMARY KEY, n int); INSERT INTO emptied VALUES (1, 1)");
+    run(one, "BEGIN; UPDATE emptied SET n = 2");
+    run(other, "TRUNCATE emptied; INSERT INTO emptied VALUES (1, 5)");
+    fails(one, "COMMIT", "40001");
+    assertThat(group.value("SELECT n FROM emptied")).isEqualTo("5");
+  }
+
+  @Test
+  void aSettingTakesEffectOrWarns() throws Exception {
+    try (Statement statement = one.createStatement()) {
+      statement.execute("SET work_mem = '64MB'");
+      assertThat((Throwable) statement.getWarnings()).hasMessageContaining("work_mem");
+    }
+    run(one, "SET idle_in_transaction_session_timeout = 100; BEGIN; " + NEXT.formatted(6));
+    assertThat(Front.value(other, NEXT.formatted(6))).isEqualTo("1");
+    assertThat(one.isValid(5)).isFalse();
+  }
+
+  private static void run(Connection connection, String sql) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+
+  private static void fails(Connection connection, String sql, String state) {
+    assertThatThrownBy(() -> run(connection, sql)).as(sql).extracting("SQLState").isEqualTo(state);
+  }
+
+  private static FutureTask<String> waiting(Connection connection, String sql) {
+    FutureTask<String> task = new FutureTask<>(() -> Front.value(connection, sql));
+    new Thread(task).start();
+    assertThatThrownBy(() -> task.get(400, TimeUnit.MILLISECONDS))
+        .isInstanceOf(TimeoutException.class);
+    return task;
+  }
+}
