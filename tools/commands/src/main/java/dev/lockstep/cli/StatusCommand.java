@@ -73,6 +73,8 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
+  private List<ObjectNode> judged = List.of();
+
   /** Made by picocli. */
   StatusCommand() {}
 
@@ -132,10 +134,18 @@ public final class StatusCommand implements Callable<Integer> {
       }
     }
     if (here.isEmpty()) {
+      judged = rows.stream().map(group.orElseThrow()::shown).toList();
       return group.orElseThrow().isHealthy() ? 0 : NOT_ALL;
     }
-    long local = rows.stream().filter(row -> here.containsKey(row.path("replica").asInt())).count();
-    return local > 0 && healthy == local && degraded(rows) == 0 ? 0 : NOT_ALL;
+    judged = rows.stream().filter(row -> here.containsKey(row.path("replica").asInt())).toList();
+    return !judged.isEmpty() && healthy == judged.size() && degraded(rows) == 0 ? 0 : NOT_ALL;
+  }
+
+  /** Whether a replica that the exit code of {@link #call} covers has given this warning. */
+  public boolean hasFound(String warning) {
+    return judged.stream()
+        .flatMap(row -> row.path("warnings").valueStream())
+        .anyMatch(each -> each.asText().equals(warning));
   }
 
   /**

@@ -73,6 +73,9 @@ class SqlStatusTest {
       }
       assertThat(status.out()).contains("3: its database DIFFERS");
       assertThat(status.code()).isOne();
+      Commands.Output remote = Commands.run("sql", "status", shop + "/client");
+      assertThat(remote.out()).contains("3: its database DIFFERS");
+      assertThat(remote.code()).isOne();
       assertThat(Commands.run("sql", "verify", shop).out()).contains("NO AGREEMENT");
     }
   }
