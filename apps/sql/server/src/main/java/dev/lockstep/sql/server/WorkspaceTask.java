@@ -84,6 +84,11 @@ final class WorkspaceTask {
     executing = null;
   }
 
+  /** Whether its statement leads, and is one of the engine's processes that wait for a lock. */
+  synchronized boolean waitsAmong(Set<Integer> blocked) {
+    return executing != null && isPatient && blocked.contains(executing.process());
+  }
+
   /** Whether it is time to find out if it waits for a lock. */
   synchronized boolean isDue(long now) {
     return executing != null && stop == Stop.NONE && now - lookNanos >= 0;

@@ -99,6 +99,9 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
     private long pinnedVersion;
     private int attempt;
 
+    /** How many other statements need its present one undone. */
+    private int pauses;
+
     Slot(TransactionKey key) {
       this.key = key;
     }
@@ -351,7 +354,7 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
       Standing now = standing();
       if (request.work() instanceof End && !isHeld) {
         return null;
-      } else if (!isHeld && !overlaps.isOpen() && now != null) {
+      } else if (!isHeld && !overlaps.isOpen() && now != null && slot.pauses == 0) {
         Header header = request.header();
         boolean awaitsSnapshot =
             header.isPinned()
@@ -368,7 +371,10 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
           return null;
         }
       }
-      if (System.nanoTime() - since > BEHIND_NANOS && !isHeld && !overlaps.isOpen()) {
+      if (System.nanoTime() - since > BEHIND_NANOS
+          && !isHeld
+          && !overlaps.isOpen()
+          && slot.pauses == 0) {
         return State.AGAIN;
       }
       await(TICK_MILLIS * 10);
@@ -379,9 +385,22 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
   private @Nullable Reply carryOut(Slot slot, WorkspaceTask task, long version) {
     memory.begin(() -> task.stop(WorkspaceTask.Stop.TOO_LARGE));
     try {
-      return new WorkspaceRequest(
-              database, verification, this, slot.key.client(), slot.workspace, task)
-          .carryOut(version);
+      WorkspaceRequest request =
+          new WorkspaceRequest(
+              database, verification, this, slot.key.client(), slot.workspace, task);
+      Reply reply = request.carryOut(version);
+      List<Slot> waiting =
+          reply != null
+                  && reply.notes().has(Notes.Flag.SKIPS)
+                  && task.request.work() instanceof Run run
+                  && (run.turn() == Turn.TOGETHER || run.turn() == Turn.PROBE)
+              ? pauseWaiting()
+              : List.of();
+      try {
+        return waiting.isEmpty() ? reply : request.carryOut(version);
+      } finally {
+        unpause(waiting);
+      }
     } catch (DatabaseBroken e) {
       onBroken.accept(e);
     } catch (SQLException e) {
@@ -401,6 +420,29 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
     }
     undo(slot);
     return Reply.of(task.request, State.AGAIN);
+  }
+
+  /**
+   * Undoes the statements that wait. Only the master has the locks that they have taken so far, so
+   * the others cannot skip those rows.
+   */
+  private List<Slot> pauseWaiting() throws SQLException {
+    Set<Integer> blocked = database.workspaces().blocked();
+    List<Slot> waiting;
+    synchronized (this) {
+      waiting =
+          slots.values().stream()
+              .filter(slot -> slot.running != null && slot.running.waitsAmong(blocked))
+              .toList();
+      waiting.forEach(slot -> slot.pauses++);
+    }
+    awaitStopped(waiting);
+    return waiting;
+  }
+
+  private synchronized void unpause(List<Slot> waiting) {
+    waiting.forEach(slot -> slot.pauses--);
+    notifyAll();
   }
 
   private Reply lost(Slot slot, WorkspaceTask task, SqlFailure failure) {

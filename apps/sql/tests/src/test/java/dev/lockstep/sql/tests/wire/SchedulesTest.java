@@ -53,6 +53,24 @@ class SchedulesTest {
         REPLICAS, Long.getLong("schedules.seed", 1), Integer.getInteger("schedules.count", 300));
   }
 
+  /**
+   * Only the master knows the locks of a statement that waits, so the others would not skip them.
+   */
+  @Test
+  @Tag("integration")
+  void skippingTheRowOfAWaitingStatementReplacesNoMaster() throws Exception {
+    try (Front group = new Front(folder, REPLICAS);
+        Sessions front = new Sessions(group.front, group.databases::values)) {
+      Schedule schedule = Schedule.draw(1231);
+      assertThat(schedule.steps().get(8).sql()).contains("SKIP LOCKED");
+
+      Sessions.History history = front.run(schedule, step -> {});
+
+      assertThat(master(group)).isZero();
+      assertThat(describe(schedule, Fault.NONE, history)).doesNotContain("40001");
+    }
+  }
+
   private void compare(int replicas, long first, int count) throws Exception {
     Map<String, Integer> counts = new TreeMap<>();
     List<String> failures = new ArrayList<>();
