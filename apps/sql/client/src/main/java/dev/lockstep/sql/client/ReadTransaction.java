@@ -146,12 +146,15 @@ final class ReadTransaction implements SessionLinks.Listener {
     boolean disturbed = false;
     long patience = PATIENCE_NANOS;
     long againAt = System.nanoTime() + patience;
+    int enough = client.all().size() - client.faults();
     while (true) {
       Answers.Event event = answers.nextOrNull(Math.min(deadline, againAt));
       if (event == null && System.nanoTime() - deadline >= 0) {
         cancel();
         throw SqlErrors.exception(
             "57014", route.group().explainTimeout("too few replicas answered in time"));
+      } else if (event == null && heard.size() >= enough) {
+        throw disagreement(votes.size() >= enough && !disturbed); // the others may never answer
       } else if (event == null) {
         patience *= 2;
         againAt = System.nanoTime() + patience;
@@ -181,14 +184,20 @@ final class ReadTransaction implements SessionLinks.Listener {
           return answer.result();
         }
       }
-      if (heard.containsAll(client.all()) || ended.size() > client.faults()) {
-        if (votes.size() == heard.size() && !disturbed && (attempt > 0 || index > 0)) {
-          throw SqlErrors.differentEverywhere();
-        }
-        throw SqlErrors.exception(
-            "40001", "no " + (client.faults() + 1) + " replicas read the same; run it again");
+      if (ended.size() > client.faults()
+          || (heard.size() >= enough
+              && client.all().stream()
+                  .allMatch(each -> heard.contains(each) || !client.links().isConnected(each)))) {
+        throw disagreement(votes.size() >= enough && !disturbed);
       }
     }
+  }
+
+  private SQLException disagreement(boolean atOneVersion) {
+    return atOneVersion && (attempt > 0 || stepsBegun > 1)
+        ? SqlErrors.differentEverywhere()
+        : SqlErrors.exception(
+            "40001", "no " + (client.faults() + 1) + " replicas read the same; run it again");
   }
 
   /** Counts the first word of a replica; returns whether f+1 have said the same now. */

@@ -47,4 +47,30 @@ class EndedReadTest {
       assertThat(first.get()).isNotNull();
     }
   }
+
+  @Test
+  void itRunsAgainIfTheOthersReadAtOtherVersionsWhileAReplicaIsDown() throws SQLException {
+    try (LocalSqlCluster cluster = LocalSqlCluster.start();
+        SqlSession session = cluster.client().openSession()) {
+      cluster.kill(3);
+      session.execute(SqlStatement.of("CREATE TABLE t (id int PRIMARY KEY)"));
+      session.setTimeoutMillis(20_000);
+      for (int replica : List.of(0, 1)) {
+        cluster.lie(
+            replica,
+            answer ->
+                answer.attempt() == 0
+                    ? new Answer(
+                        answer.transaction(),
+                        0,
+                        answer.index(),
+                        answer.version() + 1,
+                        answer.result())
+                    : answer);
+      }
+
+      assertThat(session.execute(SqlStatement.of("SELECT id FROM t")).rowsOrNull().rows())
+          .isEmpty();
+    }
+  }
 }
