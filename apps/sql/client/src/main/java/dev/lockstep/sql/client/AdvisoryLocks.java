@@ -246,7 +246,9 @@ final class AdvisoryLocks {
         return false;
       }
       giveBack(key, System.nanoTime()); // the group may still give it
-      throw e;
+      throw "08007".equals(e.getSQLState())
+          ? SqlErrors.exception("57014", "the advisory lock was not granted in time")
+          : e;
     }
     held.put(key, new Object());
     return true;

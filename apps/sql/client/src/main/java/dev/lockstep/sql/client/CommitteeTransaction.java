@@ -128,8 +128,14 @@ final class CommitteeTransaction {
       }
       return result;
     } catch (SQLException e) {
-      noteFailure(SqlErrors.failure(e));
-      throw e;
+      // Nothing that a statement has ordered commits anything.
+      SQLException told =
+          "08007".equals(e.getSQLState())
+              ? SqlErrors.exception(
+                  "57014", route.group().explainTimeout("the group did not answer in time"))
+              : e;
+      noteFailure(SqlErrors.failure(told));
+      throw told;
     } finally {
       usedNanos = System.nanoTime();
       inUse.unlock();
@@ -217,6 +223,8 @@ final class CommitteeTransaction {
 
   private StepResult statement(Call first, long deadline) throws SQLException {
     isCancelled = false;
+    // A snapshot can lose to others every time. The program then gets 40001, and not a timeout.
+    long lastRestart = header.isAlone() ? deadline : deadline - (deadline - System.nanoTime()) / 2;
     AdvisoryLocks.Statement locks = session.locks.statement(session.lockMillis, deadline);
     try {
       for (Call call = first; ; ) {
@@ -236,7 +244,7 @@ final class CommitteeTransaction {
         } catch (SQLTransactionRollbackException e) {
           why = SqlErrors.failure(e);
         }
-        if (why != null && restarts(why, deadline)) {
+        if (why != null && System.nanoTime() - lastRestart < 0 && restarts(why, deadline)) {
           call = outcome == null ? answered.get() : outcome.call();
         } else if (outcome == null) {
           throw SqlErrors.exception(Objects.requireNonNull(why));

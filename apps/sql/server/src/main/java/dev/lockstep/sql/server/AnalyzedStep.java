@@ -56,8 +56,14 @@ record AnalyzedStep(List<SqlStatement> statements, List<Analysis> analyses, bool
         : worst;
   }
 
-  boolean setsConstraints() {
-    return analyses.size() == 1 && !onlyReads() && !writes() && !locks();
+  /**
+   * The text of {@code SET CONSTRAINTS} or {@code LOCK TABLE}, whose effects are not rows; else
+   * empty.
+   */
+  String lastingStatement() {
+    return analyses.size() == 1 && !onlyReads() && !writes() && (!locks() || has(Trait.LOCKS_TABLE))
+        ? analyses.get(0).plain().sql()
+        : "";
   }
 
   /** Whether all that it draws can be passed as parameters. */

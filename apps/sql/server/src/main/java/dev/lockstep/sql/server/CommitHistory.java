@@ -109,6 +109,7 @@ final class CommitHistory {
     return effect.usedTables().stream()
             .anyMatch(table -> defined.getOrDefault(table, 0L) > effect.version())
         || missesEarlierHolder(effect)
+        || (effect.keepsWritersOut() && hasForeignSince(effect.version(), tenure))
         || anyLater(
             effect,
             (one, other) -> one.conflictsWith(other) || (one == RowLock.Mode.WRITE && other == one),

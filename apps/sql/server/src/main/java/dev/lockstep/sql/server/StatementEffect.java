@@ -23,7 +23,7 @@ import org.jspecify.annotations.NullMarked;
  *     Isolation#SNAPSHOT}
  * @param isChecked whether the engine has checked all constraints, also the deferred ones
  * @param hasOwnSettings whether a CHECK may have passed only under the settings of its session
- * @param constraints the text of a {@code SET CONSTRAINTS}, or empty
+ * @param lasting the text of a {@code SET CONSTRAINTS} or {@code LOCK TABLE}, or empty
  * @param tables those whose rows it has written, as {@link RowLock}s name them
  * @param changes with all its locks
  */
@@ -33,7 +33,7 @@ record StatementEffect(
     boolean showsEarlierHolders,
     boolean isChecked,
     boolean hasOwnSettings,
-    String constraints,
+    String lasting,
     Set<String> tables,
     RowChanges changes,
     List<Notification> notifications) {
@@ -44,6 +44,14 @@ record StatementEffect(
     return changes.locks().stream()
         .filter(lock -> lock.mode() != RowLock.Mode.WRITE && lock.mode() != RowLock.Mode.REFERENCE)
         .collect(Collectors.toSet());
+  }
+
+  /**
+   * Whether it is a {@code LOCK TABLE} that holds up inserts, of which the order remembers no
+   * locks.
+   */
+  boolean keepsWritersOut() {
+    return !lasting.isEmpty() && !explicitLocks().isEmpty();
   }
 
   /** The tables that it has written or locked. */
@@ -60,7 +68,7 @@ record StatementEffect(
             .flag(showsEarlierHolders)
             .flag(isChecked)
             .flag(hasOwnSettings)
-            .text(constraints)
+            .text(lasting)
             .i32(tables.size());
     new TreeSet<>(tables).forEach(out::text);
     out.bytes(changes.encode()).i32(notifications.size());
@@ -81,7 +89,7 @@ record StatementEffect(
     boolean showsEarlierHolders = in.flag();
     boolean isChecked = in.flag();
     boolean hasOwnSettings = in.flag();
-    String constraints = in.string(TEXT_BYTES_MAX);
+    String lasting = in.string(TEXT_BYTES_MAX);
     Set<String> tables = new TreeSet<>();
     for (int i = in.count(Integer.BYTES); i > 0; i--) {
       tables.add(in.string(TEXT_BYTES_MAX));
@@ -97,7 +105,7 @@ record StatementEffect(
         showsEarlierHolders,
         isChecked,
         hasOwnSettings,
-        constraints,
+        lasting,
         tables,
         changes,
         notifications);

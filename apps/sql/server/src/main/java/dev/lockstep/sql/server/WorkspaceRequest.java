@@ -149,8 +149,8 @@ final class WorkspaceRequest {
       for (int i = 0; i < effects.size(); i++) {
         StatementEffect effect = effects.get(i);
         engine.restore(effect.changes(), effect.explicitLocks());
-        if (!effect.constraints().isEmpty()) {
-          engine.transaction().execute(effect.constraints(), List.of(), 0, SqlStatement.Keys.NONE);
+        if (!effect.lasting().isEmpty()) {
+          engine.transaction().execute(effect.lasting(), List.of(), 0, SqlStatement.Keys.NONE);
         }
         workspace.add(certificate.effects().get(i), effect.changes().sequences(), true);
       }

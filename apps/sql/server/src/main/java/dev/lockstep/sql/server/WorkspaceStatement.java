@@ -100,6 +100,12 @@ final class WorkspaceStatement {
           step,
           header.isReadOnly() ? TransactionRun.Role.READ_ONLY : TransactionRun.Role.SPECULATIVE,
           true);
+      if (step.has(Trait.LOCKS_TABLE)
+          && (step.batch() || header.isolation() != Isolation.READ_COMMITTED)) {
+        throw new RefusedSql(
+            "0A000",
+            "LOCK TABLE needs READ COMMITTED and a statement of its own, because a snapshot would be older than the lock");
+      }
       // A statement that reads only the rows that it writes gains nothing from a snapshot.
       readsCommitted =
           header.isolation() == Isolation.READ_COMMITTED
@@ -346,19 +352,23 @@ final class WorkspaceStatement {
             trace.lockCalls(),
             drawn,
             trace.statements(),
-            isSerializable ? List.copyOf(engine.tables()) : List.of());
+            !isSerializable
+                ? List.of()
+                : step.has(Trait.CATCHES)
+                    ? List.of(Notes.ALL_TABLES)
+                    : List.copyOf(engine.tables()));
     StepResult result = step.batch() ? new StepResult.Batch(results) : results.get(0);
     if (!hasEffect) {
       return reply(result, notes);
     }
-    String first = step.statements().isEmpty() ? "" : step.statements().get(0).sql();
+
     StatementEffect effect =
         new StatementEffect(
             header.isPinned() ? header.snapshot() : version,
             header.isolation() == Isolation.SNAPSHOT && !readsCommitted,
             !defers,
             !settings.isEmpty() && database.workspaces().hasUnstableChecks(),
-            step.setsConstraints() ? first : "",
+            step.lastingStatement(),
             rows.tables().stream().map(database.workspaces()::root).collect(Collectors.toSet()),
             rows,
             trace.notifications().stream()

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.wire;
 
+import dev.lockstep.sql.message.SqlStatement;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
@@ -13,8 +14,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One {@code DO}. It becomes a function that is made, called and dropped in one transaction.
- * Functions cannot define anything, so the front itself steps through a block that does.
+ * One {@code DO}. Without a committee it becomes a function that is made, called and dropped in one
+ * transaction. Functions cannot define anything, so the front itself steps through a block that
+ * does.
  */
 @NullMarked
 final class DoBlock {
@@ -59,6 +61,8 @@ final class DoBlock {
     transactions.beginImplicit();
     if (pieces.stream().anyMatch(DoBlock::defines)) {
       interpret(new ArrayList<>(pieces));
+    } else if (transactions.hasCommittee()) {
+      transactions.execute(SqlStatement.of("DO " + Sql.literal(sql.value(body))));
     } else {
       runner.runAll(
           "CREATE FUNCTION lockstep_do() RETURNS void LANGUAGE plpgsql AS "

@@ -221,6 +221,10 @@ public final class Analyzer {
           "0A000",
           "SKIP LOCKED is not possible in a replicated database, where each replica has other rows locked; leave it out, and run the transaction again after a conflict");
     }
+    if (names.has(Ability.COMMITTEE) && given.is(0, "DO", "LOCK")) {
+      EngineStatements statements = new EngineStatements(definitions, code, locks);
+      return given.is(0, "DO") ? statements.block(given) : statements.tableLock(given);
+    }
     boolean setsConstraints =
         names.has(Ability.SCHEMA_LEASE)
             && given.is(0, "SET")

@@ -266,19 +266,27 @@ public final class DefinitionRules {
   }
 
   /** A function that cannot be replicated can be defined, so that dumps load, but not called. */
-  private String rewrittenBody(String quoted) throws RefusedSql {
+  String rewrittenBody(String quoted) throws RefusedSql {
     boolean dollars = quoted.startsWith("$");
     if (!dollars && !quoted.startsWith("'")) {
       throw refused("put the body of a function between dollar quotes");
     }
-    String quote = dollars ? quoted.substring(0, quoted.indexOf('$', 1) + 1) : "'";
-    String body = quoted.substring(quote.length(), quoted.length() - quote.length());
-    String rewritten =
-        new Scan(Tokens.of(dollars ? body : body.replace("''", "'")), names, "").rewritten();
+    String quote = quoteOf(quoted);
+    String rewritten = new Scan(Tokens.of(unquoted(quoted)), names, "").rewritten();
     if (names.has(Ability.COMMITTEE)) {
       rewritten = FunctionBodies.rewritten(Tokens.of(rewritten), names);
     }
     return quote + (dollars ? rewritten : rewritten.replace("'", "''")) + quote;
+  }
+
+  private static String quoteOf(String quoted) {
+    return quoted.startsWith("$") ? quoted.substring(0, quoted.indexOf('$', 1) + 1) : "'";
+  }
+
+  static String unquoted(String quoted) {
+    String quote = quoteOf(quoted);
+    String body = quoted.substring(quote.length(), quoted.length() - quote.length());
+    return quote.equals("'") ? body.replace("''", "'") : body;
   }
 
   /** Rows must satisfy a condition or a generated column again when a checkpoint is loaded. */

@@ -107,6 +107,9 @@ final class StoredCode {
         if (IntStream.range(0, tokens.size()).anyMatch(i -> Limits.isLimit(tokens, i))) {
           effects.traits.add(Trait.ORDERED);
         }
+        if (!view && Grammar.says(tokens.list(), "EXCEPTION", "WHEN")) {
+          effects.traits.add(Trait.CATCHES);
+        }
         if (!view && tokens.has("INSERT", "UPDATE", "DELETE", "MERGE")) {
           effects.traits.add(Trait.WRITES);
         }
@@ -152,6 +155,17 @@ final class StoredCode {
   private Effects routine(String name) {
     Effects known = routines.get(name);
     return known == null ? new Effects() : known;
+  }
+
+  /** What the body of a {@code DO} does, with all that it uses. */
+  Effects ofBlock(String body) {
+    Set<String> used = new TreeSet<>();
+    Effects effects = read("this block", Set.of(body), used);
+    used.forEach(name -> effects.add(nested(routine(name))));
+    if (effects.traits.contains(Trait.WRITES)) {
+      effects.add(anyWrite);
+    }
+    return effects;
   }
 
   /** What scanned text does, with all that it uses. */

@@ -38,6 +38,13 @@ public enum Trait {
   SESSION,
   /** It calls {@code currval} or {@code lastval}. */
   RECALLS,
+  /**
+   * It runs a block that catches errors, after which the engine forgets the tables that the block
+   * has read.
+   */
+  CATCHES,
+  /** It is {@code LOCK TABLE}. */
+  LOCKS_TABLE,
   /** It skips locked rows. */
   SKIPS,
   /** It calls a function that leaves statements to the session; see {@link FunctionBodies}. */

@@ -202,6 +202,56 @@ class SessionFeaturesTest {
   }
 
   @Test
+  void serializableCountsAReadWhoseErrorWasCaught() throws Exception {
+    run(one, "CREATE TABLE guest (id int); CREATE TABLE room (id int)");
+    run(
+        one,
+        "CREATE FUNCTION has_guest() RETURNS boolean LANGUAGE plpgsql AS $$ DECLARE x int; BEGIN SELECT id INTO STRICT x FROM guest; RETURN true; EXCEPTION WHEN no_data_found THEN RETURN false; END $$");
+    run(one, "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT has_guest()");
+    run(
+        other,
+        "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT * FROM room; INSERT INTO guest VALUES (1); COMMIT");
+    fails(one, "INSERT INTO room VALUES (1); COMMIT", "40001");
+  }
+
+  @Test
+  void aBlockMeetsTheLocksOfOthers() throws Exception {
+    run(one, "BEGIN; " + NEXT.formatted(8));
+    fails(
+        other, "DO $$ BEGIN PERFORM FROM counter WHERE id = 8 FOR UPDATE NOWAIT; END $$", "55P03");
+    run(
+        other,
+        "DO $$ BEGIN FOR i IN 1..2 LOOP INSERT INTO note (counter) VALUES (NULL); END LOOP; END $$");
+    run(one, "COMMIT");
+    fails(one, "DO $$ BEGIN PERFORM pg_read_file('x'); END $$", "0A000");
+    run(
+        one,
+        "BEGIN; SELECT make('before_block'); DO $$ BEGIN INSERT INTO before_block VALUES (7); END $$; COMMIT");
+    assertThat(group.value("SELECT n FROM before_block")).isEqualTo("7");
+  }
+
+  @Test
+  void aTableLockWaitsForWritersAndHoldsUpOnlyThem() throws Exception {
+    run(one, "CREATE TABLE seat (id int PRIMARY KEY)");
+    run(one, "BEGIN; INSERT INTO seat VALUES (1)");
+    fails(other, "BEGIN; LOCK TABLE seat NOWAIT", "55P03");
+    run(one, "COMMIT");
+    run(other, "ROLLBACK; BEGIN; LOCK seat; SELECT * FROM seat");
+    run(one, "SET lock_timeout = 50; " + NEXT.formatted(80));
+    fails(one, "INSERT INTO seat VALUES (2)", "55P03");
+    run(other, "INSERT INTO seat VALUES (3); COMMIT");
+    assertThat(group.value("SELECT sum(id) FROM seat")).isEqualTo("4");
+  }
+
+  @Test
+  void aTableLockThatWasPassedFailsItsTransaction() throws Exception {
+    run(one, "CREATE TABLE booth (id int PRIMARY KEY)");
+    run(one, "BEGIN; LOCK TABLE booth IN SHARE MODE; INSERT INTO booth VALUES (1)");
+    run(other, "BEGIN; CREATE TABLE beside_booth (); INSERT INTO booth VALUES (2); COMMIT");
+    fails(one, "COMMIT", "40001");
+  }
+
+  @Test
   void aTransactionFailsIfItsOwnTableIsEmptied() throws Exception {
     run(
         other,
