@@ -34,4 +34,24 @@ class BackupSeriesTest extends GroupTest {
     restore("@all/latest", "--set-aside");
     assertThat(group.ok("kv @g get a")).contains("2");
   }
+
+  @Test
+  void nothingIsDeletedButThisGroupsBackups() throws Exception {
+    startOne("");
+    group.ok("backup @g/replica-0 @all --keep 1");
+    Path ofAnotherGroup = group.path("all/latest").toRealPath();
+    group.ok("down @g");
+    group.delete("g");
+    startOne("");
+    assertThat(group.run("backup @g/replica-0 @all --keep 1").err()).contains("another group");
+    Path notes = Files.writeString(group.path("all/latest").toRealPath().resolve("notes"), "mine");
+    assertThat(group.run("backup @g/replica-0 @all --keep 1").err()).contains("notes");
+    assertThat(notes).exists();
+    group.ok("log verify " + ofAnotherGroup);
+
+    Files.delete(group.path("all/latest"));
+    Files.writeString(group.path("all/latest"), "mine");
+    assertThat(group.refused("backup @g/replica-0 @all --keep 1")).contains("is not a link");
+    assertThat(group.path("all/latest")).hasContent("mine");
+  }
 }

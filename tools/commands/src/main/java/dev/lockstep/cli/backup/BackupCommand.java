@@ -96,7 +96,7 @@ public final class BackupCommand implements Callable<Integer> {
     target = series.next(Instant.now());
     requiresRecent = true;
     backUp(replica);
-    series.add(target, keep);
+    series.add(target, keep, this::warn);
     return 0;
   }
 

@@ -91,17 +91,21 @@ final class BackupFolder implements Closeable {
       throw new IOException(
           folder + " holds a backup of another group or generation; choose a new folder");
     }
-    try (Stream<Path> entries = Files.list(folder)) {
-      Set<String> own = Set.of(Backup.STATE, Backup.SERVICE, BackupManifest.FILE, "cluster.yaml");
-      Optional<Path> foreign =
-          entries.filter(each -> !own.contains(each.getFileName().toString())).findAny();
-      if (foreign.isPresent()) {
-        throw new IOException(
-            foreign.get()
-                + " is no part of a backup and would be lost; move it away, or choose a new folder");
-      }
+    Optional<Path> foreign = foreignEntry(folder);
+    if (foreign.isPresent()) {
+      throw new IOException(
+          foreign.get()
+              + " is no part of a backup and would be lost; move it away, or choose a new folder");
     }
     return BackupManifest.verify(folder).map(BackupManifest::instance).orElse(0L);
+  }
+
+  /** Something in a backup's folder that the command did not put there. */
+  static Optional<Path> foreignEntry(Path backup) throws IOException {
+    Set<String> own = Set.of(Backup.STATE, Backup.SERVICE, BackupManifest.FILE, "cluster.yaml");
+    try (Stream<Path> entries = Files.list(backup)) {
+      return entries.filter(each -> !own.contains(each.getFileName().toString())).findAny();
+    }
   }
 
   /** The data folder of the earlier backup, if there is one. */

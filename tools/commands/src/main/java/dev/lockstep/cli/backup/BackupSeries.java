@@ -2,14 +2,18 @@ package dev.lockstep.cli.backup;
 
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.crypto.DurableMove;
+import dev.lockstep.protocol.bytes.Digest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -32,6 +36,11 @@ record BackupSeries(Path folder) {
   Path next(Instant now) throws IOException {
     if (Backup.isIn(folder)) {
       throw new IOException(folder + " is a backup itself; --keep needs a folder for several");
+    } else if (Files.exists(folder.resolve(LATEST))
+        && !Files.isSymbolicLink(folder.resolve(LATEST))) {
+      throw new IOException(
+          folder.resolve(LATEST)
+              + " is not a link, and --keep needs that name; move it away, or choose a new folder");
     } else if (!Files.exists(folder)) {
       ClusterDirectory.createPrivate(folder);
     }
@@ -42,20 +51,45 @@ record BackupSeries(Path folder) {
     return folder.resolve(NAME.format(now));
   }
 
-  /** Makes a finished backup the latest, and deletes the oldest others beyond this number. */
-  void add(Path backup, int keep) throws IOException {
+  /**
+   * Makes a finished backup the latest, and deletes its group's oldest others beyond this number.
+   */
+  void add(Path backup, int keep, Consumer<String> warnings) throws IOException {
     Path link = folder.resolve(LATEST + ".new");
     Files.deleteIfExists(link);
     DurableMove.replace(
         Files.createSymbolicLink(link, backup.getFileName()), folder.resolve(LATEST));
-    List<Path> others =
-        named(NAMES).stream().filter(each -> !each.equals(backup) && Backup.isIn(each)).toList();
+    Digest group = groupOf(backup);
+    List<Path> others = new ArrayList<>();
+    for (Path each : named(NAMES)) {
+      if (!each.equals(backup) && Backup.isIn(each)) {
+        reasonToSpare(each, group)
+            .ifPresentOrElse(
+                reason -> warnings.accept("--keep leaves " + each + " alone, because " + reason),
+                () -> others.add(each));
+      }
+    }
     for (Path old : others.subList(0, Math.max(0, others.size() + 1 - keep))) {
       Files.move(old, old.resolveSibling(old.getFileName() + "." + DISCARDED));
     }
     for (Path old : named(NAMES + "\\." + DISCARDED)) {
       FolderTrees.delete(old);
     }
+  }
+
+  private static Optional<String> reasonToSpare(Path backup, Digest group) {
+    try {
+      return groupOf(backup).equals(group)
+          ? BackupFolder.foreignEntry(backup).map(entry -> entry + " is no part of a backup")
+          : Optional.of("it is a backup of another group");
+    } catch (IOException e) {
+      return Optional.of("it cannot be read: " + e.getMessage());
+    }
+  }
+
+  /** The same in all generations, so the backups from before a restore expire too. */
+  private static Digest groupOf(Path backup) throws IOException {
+    return ClusterDirectory.open(backup).cluster().clusterDigest();
   }
 
   private List<Path> named(String pattern) throws IOException {
