@@ -35,6 +35,18 @@ class CopiedFolderTest extends GroupTest {
     assertThat(group.refused(command)).contains("already runs from another copy");
   }
 
+  @Test
+  void mayStopInACopyJudgesTheRunningReplica() throws Exception {
+    group.init("");
+    group.copy("g", "copy");
+    group.ok("up @g --service kv");
+    group.ok("down @g --replica 3");
+    assertThat(group.refused("may-stop @copy --replica 0")).contains("must not stop");
+    assertThat(group.ok("may-stop @copy --replica 3")).contains("does not run");
+    group.delete("copy/client", "copy/authority");
+    assertThat(group.refused("may-stop @copy --replica 0")).contains("another copy");
+  }
+
   /** The folder from which the replicas were handed out looks like this. */
   @Test
   void aCopyWithoutDataManagesTheGroupButStartsNothing() throws Exception {

@@ -54,9 +54,22 @@ public final class GroupFolder {
     return isClient || !hasAny ? List.of() : LocalReplicas.of(directory);
   }
 
+  /** Whether {@link #connect} finds a client. */
+  boolean hasClient() {
+    try {
+      client();
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /** Throws with one sentence if the folder has no client that may connect. */
   public RemoteReplicas connect() throws IOException, InterruptedException {
-    return new RemoteReplicas(
-        isClient ? ClientDirectory.open(path) : Clients.forManagement(directory));
+    return new RemoteReplicas(client());
+  }
+
+  private ClientDirectory client() throws IOException {
+    return isClient ? ClientDirectory.open(path) : Clients.forManagement(directory);
   }
 }

@@ -5,6 +5,7 @@ import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.cli.options.ReportOption;
 import dev.lockstep.config.StopCheck;
+import dev.lockstep.launch.AdminClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,7 +82,16 @@ public final class MayStopCommand implements Callable<Integer> {
     } else if (local.get().isInUse() || local.get().ask().statusOrNull() != null) {
       return check(id, new AdminEndpoints(folder.directory(), here));
     }
-    report.say("Replica %d does not run.", id);
+    // Its folder may be a copy that stayed behind when the replica went to its machine.
+    if (folder.hasClient()) {
+      try (RemoteReplicas group = folder.connect()) {
+        if (!group.survey().status(id).isMissingNode()) {
+          return check(id, group);
+        }
+      }
+    }
+    AdminClient.refuseCopy(local.get().directory());
+    report.say("Replica %d does not run from this folder.", id);
     return report.result("replica", id, "mayStop", true);
   }
 
