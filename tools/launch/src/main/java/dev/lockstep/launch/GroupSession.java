@@ -200,7 +200,7 @@ public final class GroupSession implements AutoCloseable {
                   + " managers; add --propose FILE"
               : "changing the group needs a manager's key in "
                   + directory.path().resolve("manager").resolve("key.pem")
-                  + "; if that is lost, see 'lockstep restore --managers'");
+                  + "; run the command in the administrator's folder. If the key is lost, see 'lockstep restore --managers'");
     }
   }
 
