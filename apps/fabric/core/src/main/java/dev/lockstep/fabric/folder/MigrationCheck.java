@@ -79,12 +79,21 @@ public record MigrationCheck(FabricFolder folder, String channel, boolean sameAd
   }
 
   /** The later blocks are not verified, since the result is only advice. */
-  private static ChannelConfig newest(ChainCopy.Tip copied, @Nullable BlockSource old)
-      throws IOException {
+  static ChannelConfig newest(ChainCopy.Tip copied, @Nullable BlockSource old) throws IOException {
     Block[] last = {copied.configBlock()};
     if (old != null) {
+      long end = copied.header().getNumber();
+      boolean[] continuesCopy = {false};
       old.read(
-          copied.header().getNumber(), block -> last[0] = Blocks.isConfig(block) ? block : last[0]);
+          end,
+          block -> {
+            continuesCopy[0] |= block.getHeader().equals(copied.header());
+            last[0] = Blocks.isConfig(block) ? block : last[0];
+          });
+      if (!continuesCopy[0]) {
+        throw new IOException(
+            "the source lacks block " + end + " of the copy, so it is behind or has another chain");
+      }
     }
     return ChainCopy.Tip.of(last[0].getHeader(), last[0]).config();
   }
