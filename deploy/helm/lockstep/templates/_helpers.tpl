@@ -32,8 +32,8 @@ securityContext:
 
 {{/* The options that name the service. An etcd store knows its own. */}}
 {{- define "lockstep.serviceOptions" -}}
-{{- if and (contains "." .Values.service) (not .Values.classpath) }}
-{{- fail "your own service needs classpath, the place of its jar in the image" }}
+{{- if not (or .Values.classpath (has .Values.service (list "kv" "etcd" "map" "counter" "echo"))) }}
+{{- fail "a service other than kv or etcd needs classpath, the place of its jar in the image" }}
 {{- end }}
 {{- if ne .Values.service "etcd" }}
 - --service={{ .Values.service }}

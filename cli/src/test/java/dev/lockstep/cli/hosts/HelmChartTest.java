@@ -53,6 +53,16 @@ class HelmChartTest {
     assertThat(OutsideProgram.run(folder, Map.of(), "sh", "-c", command)).isEqualTo(parts[2]);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"sql", "Bank", "com.example.Bank"})
+  void aServiceThatCannotStartIsRefused(String service) throws Exception {
+    OutsideProgram.find("helm");
+    String chart = Installations.ROOT.resolve("deploy/helm/lockstep").toString();
+    String command = "helm template x \"$0\" --set service=$1 2>&1 || true";
+    assertThat(OutsideProgram.run(folder, Map.of(), "sh", "-c", command, chart, service))
+        .contains("needs classpath");
+  }
+
   @Test
   void theServerAcceptsEverythingAndARolloutDeletesNoPod() throws Exception {
     run("rollout");
