@@ -61,8 +61,18 @@ public final class Envelopes {
 
   /** A request for the newest block and all later ones. */
   public Envelope newestAndNextBlocks() {
-    SeekPosition start =
-        SeekPosition.newBuilder().setNewest(SeekNewest.getDefaultInstance()).build();
+    return follow(SeekPosition.newBuilder().setNewest(SeekNewest.getDefaultInstance()).build());
+  }
+
+  /** A request for this block and all that follow. */
+  Envelope blocksFrom(long number) {
+    return follow(
+        SeekPosition.newBuilder()
+            .setSpecified(SeekSpecified.newBuilder().setNumber(number))
+            .build());
+  }
+
+  private Envelope follow(SeekPosition start) {
     SeekPosition stop =
         SeekPosition.newBuilder().setSpecified(SeekSpecified.newBuilder().setNumber(-1L)).build();
     SeekInfo seek =

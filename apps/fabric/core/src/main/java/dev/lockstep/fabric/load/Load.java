@@ -132,7 +132,12 @@ public final class Load {
     Envelopes make = new Envelopes(settings.client, settings.channel);
     try {
       for (int i = 0; i < settings.receivers; i++) {
-        receive(connect(i), make.newestAndNextBlocks(), i == 0);
+        List<ManagedChannel> frontends = new ArrayList<>();
+        int usable = settings.gatewayOrNull == null ? 1 : settings.frontends.size();
+        for (int next = 0; next < usable; next++) {
+          frontends.add(connect(i + next));
+        }
+        new Receiver(frontends, make, i == 0).follow(0, 0);
       }
       receiving.await(); // so that it misses no envelope
       List<Thread> senders = new ArrayList<>();
@@ -283,31 +288,69 @@ public final class Load {
 
   // ---- receivers ----------------------------------------------------------------------------
 
-  private void receive(ManagedChannel connection, Envelope request, boolean counts) {
-    StreamObserver<Envelope> requests =
-        AtomicBroadcastGrpc.newStub(connection)
-            .deliver(
-                new StreamObserver<DeliverResponse>() {
-                  @Override
-                  public void onNext(DeliverResponse response) {
-                    if (!response.hasBlock()) {
-                      fail("a receiver was answered " + response.getStatus());
-                    } else if (counts) {
-                      count(response.getBlock().getData().getDataList());
-                    }
-                  }
+  /** Follows the chain. When its frontend is lost, it goes on at the next one, as a peer does. */
+  private final class Receiver {
+    private final List<ManagedChannel> frontends;
+    private final Envelopes make;
+    private final boolean counts;
+    private volatile long last = -1;
 
-                  @Override
-                  public void onError(Throwable t) {
-                    fail("a receiver's stream ended: " + t.getMessage());
-                  }
+    Receiver(List<ManagedChannel> frontends, Envelopes make, boolean counts) {
+      this.frontends = frontends;
+      this.make = make;
+      this.counts = counts;
+    }
 
-                  @Override
-                  public void onCompleted() {
-                    fail("a receiver's stream was ended by the frontend");
-                  }
-                });
-    requests.onNext(request);
+    /**
+     * Opens a stream to the frontend with this index.
+     *
+     * @param lost how many frontends in a row have given no block
+     */
+    void follow(int index, int lost) {
+      long before = last;
+      StreamObserver<DeliverResponse> responses =
+          new StreamObserver<>() {
+            private boolean hasEnded;
+
+            @Override
+            public void onNext(DeliverResponse response) {
+              if (!response.hasBlock()) {
+                end("a receiver was answered " + response.getStatus());
+              } else {
+                last = response.getBlock().getHeader().getNumber();
+                if (counts) {
+                  count(response.getBlock().getData().getDataList());
+                }
+              }
+            }
+
+            @Override
+            public void onError(Throwable t) {
+              end("a receiver's stream ended: " + t.getMessage());
+            }
+
+            @Override
+            public void onCompleted() {
+              end("a receiver's stream was ended by the frontend");
+            }
+
+            private void end(String reason) {
+              if (hasEnded) {
+                return;
+              }
+              hasEnded = true;
+              int inARow = last == before ? lost + 1 : 1;
+              if (over || inARow >= frontends.size()) {
+                fail(reason);
+              } else {
+                follow((index + 1) % frontends.size(), inARow);
+              }
+            }
+          };
+      AtomicBroadcastGrpc.newStub(frontends.get(index))
+          .deliver(responses)
+          .onNext(before < 0 ? make.newestAndNextBlocks() : make.blocksFrom(before + 1));
+    }
   }
 
   private void count(List<ByteString> data) {
