@@ -78,6 +78,9 @@ class UpgradeCommandTest extends GroupTest {
     group.ok("up @g");
     assertThat(group.refused("upgrade @g --yes")).contains("in every fabric.yaml");
     group.edit("g/fabric.yaml", text -> newest);
+    assertThat(group.refused("upgrade @g --yes")).contains("started before");
+    group.ok("down @g");
+    group.ok("up @g");
     assertThat(group.ok("upgrade @g")).contains("complete");
   }
 

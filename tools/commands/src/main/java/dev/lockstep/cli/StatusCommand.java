@@ -141,11 +141,19 @@ public final class StatusCommand implements Callable<Integer> {
     return !judged.isEmpty() && healthy == judged.size() && degraded(rows) == 0 ? 0 : NOT_ALL;
   }
 
-  /** Whether a replica that the exit code of {@link #call} covers has given this warning. */
-  public boolean hasFound(String warning) {
+  /**
+   * Whether a replica that the exit code of {@link #call} covers may have this warning of its
+   * service. One elsewhere does not say which it has.
+   */
+  public boolean mayHaveWarning(String warning) {
     return judged.stream()
-        .flatMap(row -> row.path("warnings").valueStream())
-        .anyMatch(each -> each.asText().equals(warning));
+        .anyMatch(
+            row ->
+                row.has("warnings")
+                    ? row.path("warnings")
+                        .valueStream()
+                        .anyMatch(each -> each.asText().equals(warning))
+                    : row.path("conditions").findValuesAsText("code").contains("service_warning"));
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.lockstep.cli.fabric;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.cluster.NodeProcesses;
 import dev.lockstep.cli.upgrade.ApplicationUpgrade;
@@ -9,10 +10,13 @@ import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.OrdererEnvironment;
 import dev.lockstep.fabric.node.OrderingService;
+import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -62,8 +66,9 @@ final class FabricGroup implements GroupExtension, NodeProcesses {
   @Override
   public List<ApplicationUpgrade> upgrades(ClusterDirectory directory) throws IOException {
     int newest = RulesVersion.CURRENT.number();
-    return FabricFolder.open(directory.path()).file().rules() >= newest
-        ? List.of()
+    FabricFolder folder = FabricFolder.open(directory.path());
+    return folder.file().rules() >= newest
+        ? restarts(folder)
         : List.of(
             new ApplicationUpgrade(
                 "set 'rules: %d' in every fabric.yaml once all frontends run this release, and roll again"
@@ -101,6 +106,23 @@ final class FabricGroup implements GroupExtension, NodeProcesses {
   @Override
   public int startSeconds() {
     return START_SECONDS;
+  }
+
+  /** A node reads {@code fabric.yaml} only at its start. */
+  private static List<ApplicationUpgrade> restarts(FabricFolder folder) throws IOException {
+    Instant changed = Files.getLastModifiedTime(folder.path().resolve("fabric.yaml")).toInstant();
+    for (Path node : folder.nodes()) {
+      JsonNode status = AdminClient.status(ReplicaDirectory.openWithoutKeys(node)).statusOrNull();
+      if (status != null
+          && status.has("started")
+          && Instant.parse(status.path("started").asText()).isBefore(changed)) {
+        return List.of(
+            new ApplicationUpgrade(
+                "roll the nodes, which were started before the last change of fabric.yaml",
+                Optional.empty()));
+      }
+    }
+    return List.of();
   }
 
   /**

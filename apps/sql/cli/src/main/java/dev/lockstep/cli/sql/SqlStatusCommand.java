@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
     name = "status",
     description = {
       "Show the status of each replica, and whether its database differs from the others.",
-      "It asks the same replicas as 'lockstep status'. The exit code is 0 if they are healthy and none differs, and 1 if not."
+      "It asks the same replicas as 'lockstep status'. The exit code is 0 if they are healthy and none differs, and 1 if not. From a folder without replicas, any warning of a database counts."
     })
 public final class SqlStatusCommand implements Callable<Integer> {
   private static final int DIFFERS = 1;
@@ -30,6 +30,6 @@ public final class SqlStatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     int code = status.call();
-    return code == 0 && status.hasFound(SqlReplica.DIFFERS) ? DIFFERS : code;
+    return code == 0 && status.mayHaveWarning(SqlReplica.DIFFERS) ? DIFFERS : code;
   }
 }

@@ -60,11 +60,15 @@ class SqlStatusTest {
       for (int id = 0; id < 3; id++) {
         execute(servers.get(id).address(), "update t set n = " + (id + 1));
       }
-      assertThatThrownBy(
-              () ->
-                  execute(
-                      "jdbc:lockstep:" + shop + "?timeoutMillis=5000", "update t set n = n + 1"))
-          .isInstanceOf(SQLException.class);
+      // A committee would refuse the change. With the schema lease, each replica executes it.
+      try (Connection leased =
+          DriverManager.getConnection(
+              "jdbc:lockstep:" + shop + "?timeoutMillis=15000&transactionalDdl=true")) {
+        leased.setAutoCommit(false);
+        leased.createStatement().execute("create table u (id int)");
+        assertThatThrownBy(() -> leased.createStatement().execute("update t set n = n + 1"))
+            .isInstanceOf(SQLException.class);
+      }
 
       Commands.Output status = Commands.run("sql", "status", shop);
       for (int i = 0; i < 200 && !status.out().contains("3: its database DIFFERS"); i++) {
@@ -74,7 +78,7 @@ class SqlStatusTest {
       assertThat(status.out()).contains("3: its database DIFFERS");
       assertThat(status.code()).isOne();
       Commands.Output remote = Commands.run("sql", "status", shop + "/client");
-      assertThat(remote.out()).contains("3: its database DIFFERS");
+      assertThat(remote.out()).contains("on its machine has the details");
       assertThat(remote.code()).isOne();
       assertThat(Commands.run("sql", "verify", shop).out()).contains("NO AGREEMENT");
     }
