@@ -2,6 +2,7 @@ package dev.lockstep.sql.client;
 
 import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.Drawn;
+import dev.lockstep.sql.message.ExportRequest;
 import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.Notification;
 import dev.lockstep.sql.message.SessionScope;
@@ -330,10 +331,10 @@ final class ReplicatedSession implements SqlSession {
    * ordered.
    */
   private StepResult now(SqlStep step, long deadline) throws SQLException {
-    if (!usesCommittee()) {
+    String sql = SingleSteps.mayRead(step) ? step.statements().get(0).sql() : null;
+    if (!usesCommittee() || ExportRequest.SEQUENCES.equals(sql)) {
       return ordered(step, deadline);
     }
-    String sql = SingleSteps.mayRead(step) ? step.statements().get(0).sql() : null;
     if (sql != null && !client.isWriter(sql)) {
       StepResult read = readAlone(step, deadline);
       if (!SingleSteps.needsWriting(read)) {

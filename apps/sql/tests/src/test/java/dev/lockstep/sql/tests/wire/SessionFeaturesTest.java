@@ -3,6 +3,9 @@ package dev.lockstep.sql.tests.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.sql.client.SqlSession;
+import dev.lockstep.sql.message.ExportRequest;
+import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.testkit.LocalSqlCluster;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -212,6 +215,14 @@ class SessionFeaturesTest {
         other,
         "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT * FROM room; INSERT INTO guest VALUES (1); COMMIT");
     fails(one, "INSERT INTO room VALUES (1); COMMIT", "40001");
+  }
+
+  @Test
+  void anExportGetsThePositionsOfSequences() throws Exception {
+    try (SqlSession session = group.cluster.client().openSession()) {
+      assertThat(session.execute(SqlStatement.of(ExportRequest.SEQUENCES)).rowsOrNull().rows())
+          .anySatisfy(row -> assertThat(row[1].toString()).contains("note_id_seq"));
+    }
   }
 
   @Test
