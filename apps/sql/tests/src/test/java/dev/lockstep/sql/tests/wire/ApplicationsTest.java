@@ -220,7 +220,14 @@ class ApplicationsTest {
     String dump = folder.resolve("shop.dump").toString();
     runSql(group.plain(), "shop.sql");
     // The plain server has a replica's privileges on built-in functions.
-    run(group.plain(), "pg_dump", "--format=custom", "--no-privileges", "--file", dump);
+    run(
+        group.plain(),
+        "pg_dump",
+        "--format=custom",
+        "--no-privileges",
+        "--exclude-schema=pgboss|graphile_worker",
+        "--file",
+        dump);
     emptyBothDatabases();
     assertThat(
             sameAsPlain(
