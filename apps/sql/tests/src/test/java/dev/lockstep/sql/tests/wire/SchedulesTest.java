@@ -18,6 +18,7 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,14 +44,16 @@ class SchedulesTest {
   @Test
   @Tag("integration")
   void oneReplicaDoesWhatPostgresDoes() throws Exception {
-    compare(1, 1, 40);
+    // Rare schedules: rows that were written from a read, a delete of a new row, and one key
+    // inserted twice.
+    compare(1, LongStream.concat(LongStream.rangeClosed(1, 40), LongStream.of(11_011, 27_746, 93)));
   }
 
   @Test
   @Tag("slow")
   void aGroupDoesWhatPostgresDoes() throws Exception {
-    compare(
-        REPLICAS, Long.getLong("schedules.seed", 1), Integer.getInteger("schedules.count", 300));
+    long first = Long.getLong("schedules.seed", 1);
+    compare(REPLICAS, LongStream.range(first, first + Integer.getInteger("schedules.count", 300)));
   }
 
   /**
@@ -71,13 +74,14 @@ class SchedulesTest {
     }
   }
 
-  private void compare(int replicas, long first, int count) throws Exception {
+  private void compare(int replicas, LongStream seeds) throws Exception {
+    int count = 0;
     Map<String, Integer> counts = new TreeMap<>();
     List<String> failures = new ArrayList<>();
     try (Front group = new Front(folder, replicas);
         Sessions front = new Sessions(group.front, group.databases::values);
         Sessions plain = new Sessions(group.plain(), group::plainDatabases)) {
-      for (long seed = first; seed < first + count; seed++) {
+      for (long seed : seeds.toArray()) {
         Schedule schedule = Schedule.draw(seed);
         Fault fault =
             replicas == 1
@@ -95,8 +99,8 @@ class SchedulesTest {
           failures.add(describe(schedule, fault, history));
           System.out.println(failures.get(failures.size() - 1));
         }
-        if ((seed - first + 1) % 100 == 0) {
-          System.out.println("[measured] " + (seed - first + 1) + " schedules: " + counts);
+        if (++count % 100 == 0) {
+          System.out.println("[measured] " + count + " schedules: " + counts);
         }
       }
       assertThat(LocalSqlCluster.compareAll(group.cluster.client()).isEqual()).isTrue();
