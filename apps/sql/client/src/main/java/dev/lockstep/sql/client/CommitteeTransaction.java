@@ -245,7 +245,7 @@ final class CommitteeTransaction {
           why = SqlErrors.failure(e);
         }
         if (why != null && System.nanoTime() - lastRestart < 0 && restarts(why, deadline)) {
-          call = outcome == null ? answered.get() : outcome.call();
+          call = outcome == null ? Objects.requireNonNull(answered.get()) : outcome.call();
         } else if (outcome == null) {
           throw SqlErrors.exception(Objects.requireNonNull(why));
         } else {
@@ -457,7 +457,7 @@ final class CommitteeTransaction {
     return lease.perform(
         (leased, until) -> {
           if (isShown.get()) {
-            return repeatIn(leased, answered.get(), until);
+            return repeatIn(leased, Objects.requireNonNull(answered.get()), until);
           }
           AdvisoryLocks.Statement locks = session.locks.statement(session.lockMillis, until);
           try {
@@ -465,7 +465,7 @@ final class CommitteeTransaction {
                 runIn(
                     leased,
                     lease.timeMicros(),
-                    answered.get(),
+                    Objects.requireNonNull(answered.get()),
                     in -> (asked, question) -> answer(in, asked, question, locks, answered, until),
                     until);
             answered.set(outcome.call());

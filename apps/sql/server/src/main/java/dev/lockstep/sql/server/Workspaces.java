@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -251,11 +250,11 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
     notifyAll();
   }
 
+  @SuppressWarnings("FutureReturnValueIgnored") // it runs until the timer ends
   private Slot add(TransactionKey key) {
     if (!isTicking) {
       isTicking = true;
-      Future<?> unused =
-          timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+      timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
     Slot slot = new Slot(key);
     slots.put(key, slot);
@@ -518,6 +517,7 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
     }
   }
 
+  @SuppressWarnings("WaitNotInLoop") // its callers loop
   private void await(long millis) {
     try {
       wait(millis);
