@@ -100,6 +100,7 @@ final class Agreement {
    */
   Agreed reach(long version, boolean takesConflict) throws SQLException {
     long floor = version;
+    long known = version;
     placement.forgive();
     while (true) {
       List<Integer> members = placement.members(deadline);
@@ -107,19 +108,18 @@ final class Agreement {
       long since = System.nanoTime();
       Reply lead = leadOrNull(members, floor);
       leadNanos = System.nanoTime() - since;
-      if (lead != null
-          && (lead.state() == State.LEASED || lead.state() == State.AGAIN)
-          && !header.isPinned()) {
+      if (lead != null && awaitsOrder(lead.state())) {
         long ordered =
             route
                 .client()
                 .committee()
                 .pin(route.group(), 0, SqlCommand.Pin.NOTHING, deadline)
                 .version();
-        if (ordered != floor && (lead.state() == State.LEASED || ordered < floor)) {
+        if (ordered != known && (lead.state() == State.LEASED || ordered < known)) {
           placement.forgive();
         }
-        floor = ordered;
+        known = ordered;
+        floor = header.isPinned() ? floor : ordered;
       }
       if (!placement.isAnswer(master, lead, deadline) || lead == null) {
         continue;
@@ -138,6 +138,16 @@ final class Agreement {
         return agreed;
       }
     }
+  }
+
+  /**
+   * Whether the order can tell if the master's excuse is true. That also waits for the end of a
+   * lease.
+   */
+  private boolean awaitsOrder(State excuse) {
+    return excuse == State.LEASED
+        ? !route.group().isLeased()
+        : excuse == State.AGAIN && !header.isPinned();
   }
 
   private boolean isPossible(Reply reply) {

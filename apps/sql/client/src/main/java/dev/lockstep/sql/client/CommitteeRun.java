@@ -203,6 +203,11 @@ final class CommitteeRun {
     }
   }
 
+  /** See {@link Conversation#takeDisplaced}. */
+  boolean takeDisplaced() {
+    return conversation.takeDisplaced();
+  }
+
   /**
    * Gives the committee of now the transaction's locks, if it has lost them while the program was
    * idle.
@@ -231,7 +236,8 @@ final class CommitteeRun {
   }
 
   void publish(Group group, Certificate certificate, long deadline) throws SQLException {
-    SqlReply reply = group.call(new SqlCommand.Publish(certificate, List.copyOf(tables)), deadline);
+    SqlReply reply =
+        group.publish(new SqlCommand.Publish(certificate, List.copyOf(tables)), deadline);
     if (!(reply instanceof SqlReply.Committed)) {
       throw Group.unexpected(reply);
     }

@@ -1,6 +1,7 @@
 package dev.lockstep.sql.client;
 
 import dev.lockstep.sql.message.Call;
+import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.CommitteeMessage.Header;
 import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.Isolation;
@@ -36,9 +37,6 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 final class CommitteeTransaction {
   private static final Logger LOG = LoggerFactory.getLogger(CommitteeTransaction.class);
-
-  /** What a commit takes beside its effects. */
-  private static final int COMMIT_BYTES = 16 << 10;
 
   /**
    * How often it begins anew before the program has seen anything, and at {@link
@@ -93,11 +91,6 @@ final class CommitteeTransaction {
     return failure != null;
   }
 
-  /** Whether one command can hold its commit. */
-  boolean fits() {
-    return run == null || run.journal().bytes() <= route.group().commandBytesMax() - COMMIT_BYTES;
-  }
-
   /** What the last statement has left for the session to execute; see {@link Notes#statements}. */
   List<String> takeStatements() {
     List<String> statements = leftToExecute;
@@ -122,7 +115,9 @@ final class CommitteeTransaction {
       StepResult result =
           step instanceof SqlStep.Savepoint savepoint
               ? savepoint(savepoint)
-              : statement(call(schema, step, header.isAlone()), deadline);
+              : statement(
+                  call(schema, step, header.isAlone(), run == null ? 0 : run.journal().bytes()),
+                  deadline);
       if (!SessionTransaction.isTooLarge(result.failureOrNull())) {
         noteFailure(result.failureOrNull());
       }
@@ -205,12 +200,15 @@ final class CommitteeTransaction {
     }
   }
 
-  private Call call(String schema, SqlStep step, boolean isLast) {
+  /**
+   * @param used the bytes of earlier effects that count against its own
+   */
+  private Call call(String schema, SqlStep step, boolean isLast, long used) {
     SqlStep sent =
         step instanceof SqlStep.UseSchema
             ? step
             : new SqlStep.Checked(
-                step, 0, route.group().commandBytesMax() - COMMIT_BYTES, List.of());
+                step, 0, (int) Math.max(0, Certificate.BYTES_MAX - used), List.of());
     return new Call(
         step instanceof SqlStep.UseSchema use ? use.schema() : schema,
         sent,
@@ -380,7 +378,7 @@ final class CommitteeTransaction {
     try {
       if (open.journal().publishes() && open.journal().defers()) {
         open.cancel(false);
-        Call check = call("", new SqlStep.Execute(SqlStatement.of("SELECT 1"), List.of()), true);
+        Call check = call("", new SqlStep.Execute(SqlStatement.of("SELECT 1"), List.of()), true, 0);
         SqlFailure late =
             Objects.requireNonNull(open.run(check, (call, question) -> call, false, deadline))
                 .result()
@@ -452,7 +450,7 @@ final class CommitteeTransaction {
    */
   StepResult performIn(LeasedTransaction lease, String schema, SqlStep step, long deadline)
       throws SQLException {
-    AtomicReference<Call> answered = new AtomicReference<>(call(schema, step, false));
+    AtomicReference<Call> answered = new AtomicReference<>(call(schema, step, false, 0));
     AtomicBoolean isShown = new AtomicBoolean();
     return lease.perform(
         (leased, until) -> {
@@ -576,7 +574,7 @@ final class CommitteeTransaction {
   void keep(long deadline) {
     if (inUse.tryLock()) {
       try {
-        if (run != null && System.nanoTime() - usedNanos > IDLE_NANOS) {
+        if (run != null && (run.takeDisplaced() || System.nanoTime() - usedNanos > IDLE_NANOS)) {
           run.cancel(false);
           run.settle(deadline);
         }

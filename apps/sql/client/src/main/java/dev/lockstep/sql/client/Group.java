@@ -209,6 +209,32 @@ final class Group {
     }
   }
 
+  /** Like {@link #call}, in parts if it must. Each part has as much time as the whole. */
+  SqlReply publish(SqlCommand.Publish command, long deadline) throws SQLException {
+    byte[] whole = command.encode();
+    if (whole.length <= commandBytesMax()) {
+      return call(command, deadline);
+    }
+    long nanos = deadline - System.nanoTime();
+    for (long since = System.nanoTime(); ; pause(since, deadline)) {
+      SqlReply reply = new SqlReply.Done();
+      for (int from = 0, to; from < whole.length && reply instanceof SqlReply.Done; from = to) {
+        to = Math.min(whole.length, from + commandBytesMax / 2);
+        SqlCommand part =
+            new SqlCommand.Part(
+                command.certificate().transaction(),
+                from,
+                whole.length,
+                Arrays.copyOfRange(whole, from, to));
+        long until = System.nanoTime() + nanos;
+        reply = await(order(part, until), until);
+      }
+      if (!(reply instanceof SqlReply.Deferred)) {
+        return reply;
+      }
+    }
+  }
+
   /** Waits for the beginning of a read. A lease notices those who wait only in the order. */
   SqlReply awaitRead(SqlCommand.BeginRead begin, CompletableFuture<byte[]> asked, long deadline)
       throws SQLException {

@@ -1,7 +1,6 @@
 package dev.lockstep.sql.client;
 
 import dev.lockstep.sql.message.Ability;
-import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.ExportRequest;
 import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.Notification;
@@ -326,10 +325,7 @@ final class ReplicatedSession implements SqlSession {
     throw SqlErrors.exception("08P01", "the replicas answered something else");
   }
 
-  /**
-   * A transaction of one step. One that writes too much for the committee is executed where it is
-   * ordered.
-   */
+  /** A transaction of one step. */
   private StepResult now(SqlStep step, long deadline) throws SQLException {
     String sql = SingleSteps.mayRead(step) ? step.statements().get(0).sql() : null;
     if (!usesCommittee() || ExportRequest.SEQUENCES.equals(sql)) {
@@ -342,19 +338,14 @@ final class ReplicatedSession implements SqlSession {
       }
       client.noteWriter(sql);
     }
-    StepResult result = onCommittee(step, deadline);
-    if (!SessionTransaction.isTooLarge(result.failureOrNull())) {
-      return result;
-    }
-    state.drawn = Drawn.NONE;
-    return ordered(step, deadline);
+    return onCommittee(step, deadline);
   }
 
   private StepResult onCommittee(SqlStep step, long deadline) throws SQLException {
     long changes = locks.changes();
     for (int tries = 1; ; tries++) {
       try {
-        StepResult result = writing().onCommittee(schemaText(), step, deadline);
+        StepResult result = writing().perform(schemaText(), step, deadline);
         end(result.failureOrNull() == null);
         return result;
       } catch (SQLTransactionRollbackException e) {
@@ -373,13 +364,7 @@ final class ReplicatedSession implements SqlSession {
   private StepResult ordered(SqlStep step, long deadline) throws SQLException {
     try {
       StepResult result = single.perform(client.route(), schemaText(), step, deadline);
-      SqlFailure failure = result.failureOrNull();
-      if (failure != null && failure.sqlState().equals(SqlFailure.NEEDS_COMMITTEE)) {
-        return new StepResult.Failed(
-            "54000",
-            "a statement that sends notifications, takes advisory locks or skips locked rows cannot write this much; do it in parts");
-      }
-      if (!transactionalDdl || !SessionTransaction.isTooLarge(failure)) {
+      if (!transactionalDdl || !SessionTransaction.isTooLarge(result.failureOrNull())) {
         return result;
       }
     } catch (SQLException e) {

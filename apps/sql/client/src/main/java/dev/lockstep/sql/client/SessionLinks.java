@@ -15,6 +15,7 @@ import dev.lockstep.network.Trust;
 import dev.lockstep.network.wire.GroupId;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.CommitteeMessage;
 import dev.lockstep.sql.message.SessionMessage;
 import io.netty.channel.EventLoop;
@@ -55,11 +56,18 @@ final class SessionLinks implements AutoCloseable {
     void onDigest(int replica, SessionMessage.Digest digest);
   }
 
+  private static final int QUEUED_BYTES_MAX = 4 * Certificate.BYTES_MAX;
   private static final long CONNECTED_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final EventLoopGroup group = Transports.daemonLoops(1, "lockstep-sql-client");
   private final EventLoop loop = group.next();
   private final ReplicaLinks links;
+
+  /**
+   * A longer {@link SessionMessage} would make a replica of an earlier release end the connection.
+   */
+  private final int stepBytesMax;
+
   private final Contacts contacts;
   private final BiConsumer<Integer, CommitteeMessage> others;
   private final List<Endpoint> configured;
@@ -93,6 +101,8 @@ final class SessionLinks implements AutoCloseable {
             return clusterTrust.isClient(chain);
           }
         };
+    NetworkLimits limits = NetworkLimits.forReplicas(cluster.view().limits());
+    stepBytesMax = limits.outboundFrameBytes();
     links =
         new ReplicaLinks(
             loop,
@@ -105,7 +115,7 @@ final class SessionLinks implements AutoCloseable {
                     ? new TlsIdentity(credentials.key(), List.of(credentials.certificate()))
                     : null,
                 trust,
-                NetworkLimits.forReplicas(cluster.view().limits())),
+                limits.withFrames(limits.inboundFrameBytes(), QUEUED_BYTES_MAX)),
             new Events(),
             new NetworkCounters());
     links.start();
@@ -233,7 +243,12 @@ final class SessionLinks implements AutoCloseable {
 
   /** The same with several, which travel together. */
   void send(List<Integer> replicas, List<SessionMessage> messages) {
-    sendEncoded(replicas, messages.stream().map(SessionMessage::encode).toList());
+    sendEncoded(
+        replicas,
+        messages.stream()
+            .map(SessionMessage::encode)
+            .filter(bytes -> bytes.length <= stepBytesMax)
+            .toList());
   }
 
   void send(List<Integer> replicas, CommitteeMessage message) {

@@ -1,6 +1,7 @@
 package dev.lockstep.sql.client;
 
 import dev.lockstep.sql.message.Ability;
+import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlFailure;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A session's transaction that may write. It runs on the committee, or in a group without one as a
- * {@link WriteTransaction}. It becomes a {@link LeasedTransaction} once it changes the schema or
- * outgrows a command. One thread at a time, but for {@link #cancel} and {@link #abort}.
+ * {@link WriteTransaction}. It becomes a {@link LeasedTransaction} once it changes the schema or is
+ * too large for either. One thread at a time, but for {@link #cancel} and {@link #abort}.
  */
 @NullMarked
 final class SessionTransaction {
@@ -87,12 +88,11 @@ final class SessionTransaction {
   }
 
   /** A step that is too large for the committee fails, and leaves the transaction as it was. */
-  StepResult onCommittee(String schema, SqlStep step, long deadline) throws SQLException {
+  private StepResult onCommittee(String schema, SqlStep step, long deadline) throws SQLException {
     hasBegun = true;
     if (step instanceof SqlStep.UseSchema use && SessionScope.isOne(use.schema()) && !hasFailed()) {
       return LeasedTransaction.DONE;
-    } else if (StepBytes.of(step).length > route.group().commandBytesMax() - COMMIT_BYTES
-        && !hasFailed()) {
+    } else if (StepBytes.of(step).length > Certificate.BYTES_MAX && !hasFailed()) {
       return new StepResult.Failed(
           new SqlFailure("54000", SqlFailure.TOO_LARGE, "the statement has too many bytes"));
     }
@@ -146,7 +146,7 @@ final class SessionTransaction {
   }
 
   private boolean isTooLarge() {
-    return committee == null ? bytes > route.group().commandBytesMax() : !committee.fits();
+    return bytes > route.group().commandBytesMax();
   }
 
   private boolean hasFailed() {

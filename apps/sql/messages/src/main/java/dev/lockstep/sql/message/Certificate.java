@@ -25,6 +25,9 @@ public record Certificate(
     byte[] previous,
     List<byte[]> effects,
     Map<Integer, Endorsement> endorsements) {
+  /** The most that the effects of a transaction may take, and also each of its steps. */
+  public static final int BYTES_MAX = 24 << 20;
+
   public Certificate {
     effects = List.copyOf(effects);
     endorsements = Collections.unmodifiableMap(new TreeMap<>(endorsements));

@@ -129,7 +129,9 @@ public sealed interface CommitteeMessage {
     /** The replica is behind, or was disturbed. */
     AGAIN,
     /** Another transaction has the schema lease. */
-    LEASED
+    LEASED,
+    /** No answer to a request; see {@link Reply#displaced}. */
+    DISPLACED
   }
 
   /**
@@ -144,6 +146,16 @@ public sealed interface CommitteeMessage {
     public static Reply of(Request request, State state) {
       return of(
           request, state, 0, new StepResult.Done(SqlResult.ofCount(0), Ordering.NONE), Notes.NONE);
+    }
+
+    /** Says unasked that the transaction has lost its locks, and should be restored now. */
+    public static Reply displaced(long transaction) {
+      return new Reply(
+          State.DISPLACED,
+          new SessionMessage.Answer(
+              transaction, 0, 0, 0, new StepResult.Done(SqlResult.ofCount(0), Ordering.NONE)),
+          Notes.NONE,
+          Endorsement.NONE);
     }
 
     /** Without an endorsement. */

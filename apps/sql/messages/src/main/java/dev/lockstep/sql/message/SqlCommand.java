@@ -238,6 +238,15 @@ public sealed interface SqlCommand {
     }
   }
 
+  /**
+   * Carries some of the bytes of a {@link Publish} that one command cannot hold. The last part is
+   * answered like that, and any other with {@link SqlReply.Done}. After {@link SqlReply.Deferred},
+   * all parts must be sent again.
+   *
+   * @param total the number of bytes in all parts
+   */
+  record Part(long transaction, int offset, int total, byte[] bytes) implements SqlCommand {}
+
   /** Asks for a committee without this replica. The answer is {@link SqlReply.Done}. */
   record Replace(int replica) implements SqlCommand {}
 
@@ -257,6 +266,7 @@ public sealed interface SqlCommand {
     if (this instanceof UpgradeTo5
         || this instanceof Pin
         || this instanceof Publish
+        || this instanceof Part
         || this instanceof Replace
         || this instanceof SharedLock) {
       return 5;
@@ -312,6 +322,8 @@ public sealed interface SqlCommand {
     } else if (this instanceof Publish publish) {
       publish.certificate.write(out.u8(42));
       MessageCodec.writeList(out, publish.tables, ByteWriter::text);
+    } else if (this instanceof Part part) {
+      out.u8(45).i64(part.transaction).i32(part.offset).i32(part.total).bytes(part.bytes);
     } else if (this instanceof Replace replace) {
       out.u8(43).i32(replace.replica);
     } else if (this instanceof SharedLock shared) {
@@ -407,6 +419,7 @@ public sealed interface SqlCommand {
           case 42 ->
               new Publish(Certificate.read(in), MessageCodec.readList(in, 4, MessageCodec::name));
           case 43 -> new Replace(in.i32());
+          case 45 -> new Part(in.i64(), in.i32(), in.i32(), in.bytes(Integer.MAX_VALUE));
           case 44 ->
               new SharedLock(new Lock(action(Lock.Action.values(), in.u8()), in.i64(), in.i64()));
           default -> throw ValueCodec.malformed("There is no command " + kind);

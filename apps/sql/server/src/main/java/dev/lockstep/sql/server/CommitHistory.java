@@ -30,12 +30,27 @@ final class CommitHistory {
   private static final RowLock.Mode[] MODES = RowLock.Mode.values();
   private static final int NAME_BYTES_MAX = 4096;
 
+  /** How many locks on single rows outlast {@link #condense}. */
+  static final int RECENT_MAX = 10_000;
+
+  private static final Comparator<RowLock> ORDER =
+      Comparator.comparing(RowLock::table)
+          .thenComparingLong(RowLock::key)
+          .thenComparing(RowLock::mode);
+
   /** The last commit of some kind, and the last one before it with another tenure. */
   private record Last(long version, long tenure, long other) {
     static final Last NEVER = new Last(0, Endorsement.NO_TENURE, 0);
 
     Last then(long later, long itsTenure) {
       return new Last(later, itsTenure, foreignTo(itsTenure));
+    }
+
+    /** Stands for the commits of both. */
+    Last and(Last more) {
+      return more.version > version
+          ? more.and(this)
+          : new Last(version, tenure, Math.max(other, more.foreignTo(tenure)));
     }
 
     long foreignTo(long own) {
@@ -51,7 +66,7 @@ final class CommitHistory {
     }
   }
 
-  private Map<RowLock, Last> locks = new HashMap<>();
+  private final Map<RowLock, Last> locks = new HashMap<>();
   private Last any = Last.NEVER;
 
   /** By table, the version after its last definition. */
@@ -154,35 +169,40 @@ final class CommitHistory {
   }
 
   /**
-   * From now on the locks so far count for their whole tables, so that a checkpoint can hold them.
+   * From now on all but the most recent locks count for their whole tables, so that a checkpoint
+   * can hold them.
    */
   synchronized void condense(Set<String> tables) {
-    Map<RowLock, Last> condensed = new HashMap<>();
-    locks.forEach(
-        (lock, last) -> {
-          if (lock.key() == SOME && tables.contains(lock.table())) {
-            condensed.put(lock, last);
-            condensed.put(lock.on(RowLock.WHOLE), last);
-          }
-        });
-    locks = condensed;
+    locks.keySet().removeIf(lock -> !tables.contains(lock.table()));
+    List<Map.Entry<RowLock, Last>> old =
+        locks.entrySet().stream()
+            .filter(each -> each.getKey().key() != SOME && each.getKey().key() != RowLock.WHOLE)
+            .map(each -> Map.entry(each.getKey(), each.getValue()))
+            .sorted(
+                Comparator.<Map.Entry<RowLock, Last>>comparingLong(each -> -each.getValue().version)
+                    .thenComparing(Map.Entry::getKey, ORDER))
+            .skip(RECENT_MAX)
+            .toList();
+    for (Map.Entry<RowLock, Last> each : old) {
+      locks.remove(each.getKey());
+      locks.merge(each.getKey().on(RowLock.WHOLE), each.getValue(), Last::and);
+    }
     defined.keySet().retainAll(tables);
     serialized.keySet().retainAll(tables);
   }
 
   /** Only right after {@link #condense}. */
   synchronized void write(ByteWriter out) {
-    List<RowLock> all =
-        locks.keySet().stream()
-            .filter(lock -> lock.key() == SOME)
-            .sorted(Comparator.comparing(RowLock::table).thenComparing(RowLock::mode))
-            .toList();
-    out.i32(all.size());
-    all.forEach(
-        lock ->
-            locks
-                .getOrDefault(lock, Last.NEVER)
-                .write(out.text(lock.table()).u8(lock.mode().ordinal())));
+    out.i32(locks.size());
+    locks.entrySet().stream()
+        .sorted(Map.Entry.comparingByKey(ORDER))
+        .forEach(
+            each ->
+                each.getValue()
+                    .write(
+                        out.text(each.getKey().table())
+                            .i64(each.getKey().key())
+                            .u8(each.getKey().mode().ordinal())));
     any.write(out);
     for (Map<String, Long> versions : List.of(defined, serialized)) {
       out.i32(versions.size());
@@ -193,10 +213,8 @@ final class CommitHistory {
 
   synchronized void read(ByteReader in) throws RefusedException {
     for (int i = in.count(3 * Long.BYTES); i > 0; i--) {
-      RowLock lock = new RowLock(in.string(NAME_BYTES_MAX), SOME, in.constant(MODES));
-      Last last = Last.read(in);
-      locks.put(lock, last);
-      locks.put(lock.on(RowLock.WHOLE), last);
+      locks.put(
+          new RowLock(in.string(NAME_BYTES_MAX), in.i64(), in.constant(MODES)), Last.read(in));
     }
     any = Last.read(in);
     for (Map<String, Long> versions : List.of(defined, serialized)) {

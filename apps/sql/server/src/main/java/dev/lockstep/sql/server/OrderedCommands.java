@@ -4,6 +4,7 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.Ability;
+import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.Endorsement;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlCommand.Lease;
@@ -150,12 +151,16 @@ final class OrderedCommands {
       boolean changes =
           command instanceof SqlCommand.Commit
               || command instanceof SqlCommand.Publish
+              || command instanceof SqlCommand.Part
               || command instanceof SqlCommand.ExecuteNow
               || command instanceof Lease;
       boolean remembered = changes && !replaying && speculation.isVerified();
       Long expected = remembered ? outcomes.begin(name) : null;
       Transactions transactions = transactions();
       open.expire(now);
+      if (state.version5OrNull != null) {
+        state.version5OrNull.parts.expire(now);
+      }
       SqlReply reply =
           outcomes.isSkipped(name)
               ? skip(command, entry)
@@ -191,7 +196,7 @@ final class OrderedCommands {
   private SqlReply skip(SqlCommand command, Base.Entry entry) {
     if (command instanceof SqlCommand.Commit commit) {
       open.abandon(new TransactionKey(entry.context().client(), commit.transaction()));
-    } else if (command instanceof SqlCommand.Publish) {
+    } else if (command instanceof SqlCommand.Publish || command instanceof SqlCommand.Part) {
       speculation.workspaces().giveWay();
     } else if (command instanceof Lease) {
       endLease(Lease.Action.ROLL_BACK, entry.context().timestampMicros());
@@ -227,6 +232,8 @@ final class OrderedCommands {
       return use.action() == Lease.Action.TAKE
           ? grant(new TransactionKey(client, use.transaction()), circumstances, use.bytes())
           : useLease(transactions, use, entry.context());
+    } else if (command instanceof SqlCommand.Part part && database.has(Ability.COMMITTEE)) {
+      return transactions.publish(part, entry.context());
     } else if (command instanceof SqlCommand.Renew renew) {
       return transactions.renew(renew, entry.context(), circumstances);
     } else if (command instanceof SqlCommand.Upgrade) {
@@ -252,6 +259,7 @@ final class OrderedCommands {
   }
 
   private SqlReply upgrade(int version, Consumer<SchemaChanges> change) {
+    speculation.workspaces().endAll();
     transactions().endAll();
     change.accept(new SchemaChanges(database, state));
     bases.begin(state);
@@ -337,7 +345,8 @@ final class OrderedCommands {
     if (held == null
         || !held.isHeldBy(new TransactionKey(context.client(), command.transaction()))) {
       return SchemaLease.LOST;
-    } else if (bases.current().logBytes() > SchemaLease.BYTES_MAX) {
+    } else if (bases.current().logBytes()
+        > SchemaLease.BYTES_MAX + (database.has(Ability.COMMITTEE) ? Certificate.BYTES_MAX : 0)) {
       endLease(Lease.Action.ROLL_BACK, now);
       return SqlReply.Failed.of(
           "54000",
@@ -398,6 +407,7 @@ final class OrderedCommands {
 
   /** Ends all transactions in this replica's engine. */
   void drop() {
+    speculation.workspaces().endAll();
     transactions().endOpen();
     verification.fingerprints().forget();
     if (lease != null) {

@@ -113,6 +113,7 @@ final class SchemaLease {
         || command instanceof SqlCommand.Verify
         || command instanceof SqlCommand.Pin
         || command instanceof SqlCommand.Publish
+        || command instanceof SqlCommand.Part
         || (command instanceof SqlCommand.Lease lease
             && lease.action() == SqlCommand.Lease.Action.TAKE);
   }

@@ -118,6 +118,7 @@ final class SessionPort implements AutoCloseable {
   }
 
   private void listen(int wanted) throws IOException {
+    NetworkLimits limits = NetworkLimits.forClients(cluster.view().limits());
     ClientListener made =
         new ClientListener(
             loops,
@@ -132,7 +133,9 @@ final class SessionPort implements AutoCloseable {
                     ? new TlsIdentity(credentials.tlsKey(), List.of(credentials.tlsCertificate()))
                     : null,
                 new SessionTrust(trust, settings),
-                NetworkLimits.forClients(cluster.view().limits())),
+                limits.withFrames(
+                    Math.max(limits.inboundFrameBytes(), CommitParts.COMMIT_BYTES_MAX),
+                    limits.outboundFrameBytes())),
             endpoint,
             new NetworkCounters());
     try {

@@ -477,9 +477,9 @@ final class Speculation implements AutoCloseable {
     }
   }
 
-  /** All transactions are over. */
+  /** All transactions are over, but for the snapshots that {@link Workspaces#makeWay} spares. */
   void abandonAll() {
-    workspaces.endAll();
+    workspaces.makeWay();
     List<SpeculativeTransaction> all;
     synchronized (this) {
       all = List.copyOf(begun.values());

@@ -97,6 +97,21 @@ final class Transactions {
     }
   }
 
+  SqlReply publish(SqlCommand.Part part, MessageContext context) {
+    try {
+      byte[] whole =
+          state.version5OrNull.parts.add(context.client(), part, context.timestampMicros());
+      if (whole == null || whole.length == 0) {
+        return whole == null ? new SqlReply.Deferred() : new SqlReply.Done();
+      }
+      return SqlCommand.decode(whole) instanceof SqlCommand.Publish command
+          ? publish(command, context)
+          : SqlReply.Failed.of("08P01", "only a commit comes in parts");
+    } catch (RefusedException e) {
+      return OrderedCommands.malformed(e);
+    }
+  }
+
   SqlReply publish(SqlCommand.Publish command, MessageContext context) {
     Certificate certificate = command.certificate();
     Workspace workspace =
@@ -341,6 +356,7 @@ final class Transactions {
   private SqlReply define(
       SchemaChanges changes, SchemaChanges.Prepared definition, Set<String> tables, long now) {
     boolean isAlone = state.grantOrNull() == null;
+    speculation.workspaces().endAll();
     if (isAlone) {
       endAll();
     }
@@ -399,7 +415,7 @@ final class Transactions {
     return state.version4OrNull.interruptions.take(key, present);
   }
 
-  /** Ends those of clients. */
+  /** Ends those of clients, but for the snapshots that {@link Workspaces#makeWay} spares. */
   void endOpen() {
     open.abandonAll();
     speculation.abandonAll();

@@ -11,6 +11,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Version5State {
   final CommitHistory history = new CommitHistory();
+  final CommitParts parts = new CommitParts();
 
   /**
    * Replicas that clients have complained of, the latest last. They are the last to join a
@@ -29,6 +30,7 @@ final class Version5State {
     out.i32(benched.size());
     benched.forEach(out::i32);
     out.i64(benchings).i64(notified);
+    parts.write(out);
   }
 
   static Version5State read(ByteReader in) throws RefusedException {
@@ -39,6 +41,7 @@ final class Version5State {
     }
     state.benchings = in.i64();
     state.notified = in.i64();
+    state.parts.read(in);
     return state;
   }
 }

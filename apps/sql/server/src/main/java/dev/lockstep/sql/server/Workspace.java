@@ -70,6 +70,10 @@ final class Workspace {
     return chain.get(count()).sequences;
   }
 
+  boolean mayHoldLocks() {
+    return !savepoints.isEmpty();
+  }
+
   /**
    * Whether it has effects that this replica has run itself, so that the engine has all their
    * locks.

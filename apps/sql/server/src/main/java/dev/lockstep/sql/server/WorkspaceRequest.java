@@ -20,7 +20,6 @@ import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -143,8 +142,7 @@ final class WorkspaceRequest {
     }
     PostgresWorkspace engine =
         workspace.begin("", !request.header().isPinned(), request.from().savepoints());
-    engine.enter(
-        "", new PostgresWorkspace.Context(Map.of(), RESTORE_LOCK_MILLIS, 0, 0, 0, Map.of(), false));
+    engine.enter("", PostgresWorkspace.Context.waiting(RESTORE_LOCK_MILLIS));
     try {
       for (int i = 0; i < effects.size(); i++) {
         StatementEffect effect = effects.get(i);

@@ -1,6 +1,7 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.sql.message.Call;
+import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.CommitteeMessage.Header;
 import dev.lockstep.sql.message.CommitteeMessage.Reply;
 import dev.lockstep.sql.message.CommitteeMessage.Run;
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class WorkspaceStatement {
-  private static final int ROW_BYTES_MAX = 24 << 20;
+
   private static final long SEQUENCE_POLL_MILLIS = 20;
 
   /** What it needs of the replica beside its database. */
@@ -71,6 +72,9 @@ final class WorkspaceStatement {
   private long version;
   private Drawn drawn = Drawn.NONE;
   private boolean readsCommitted;
+
+  /** The tables that it has written, if those rows were too many. */
+  private Set<String> outgrown = Set.of();
 
   /**
    * @param version that the replica has now, or at which the run is pinned
@@ -114,15 +118,50 @@ final class WorkspaceStatement {
                   && step.mode() == Analysis.Mode.DIRECT);
       if (step.has(Trait.RECALLS) && !call.answers().containsKey(Call.DRAWN)) {
         return reply(Immediate.NOTHING_DONE, Notes.asking(Call.DRAWN));
-      } else if (!step.has(Trait.DRAWS, Trait.SETS_SEQUENCE, Trait.READS_SEQUENCE, Trait.RECALLS)) {
-        return execute(step, checked, null, Map.of());
       }
-      return step.isCounted() && workspace.sequences().isEmpty()
-          ? counted(step, checked)
-          : atSequences(step, checked);
+      Reply reply =
+          !step.has(Trait.DRAWS, Trait.SETS_SEQUENCE, Trait.READS_SEQUENCE, Trait.RECALLS)
+              ? execute(step, checked, null, Map.of())
+              : step.isCounted() && workspace.sequences().isEmpty()
+                  ? counted(step, checked)
+                  : atSequences(step, checked);
+      return reply == null || outgrown.isEmpty() ? reply : withTablesLocked(step, checked, reply);
     } catch (RefusedSql e) {
       return reply(new StepResult.Failed(e.failure()), Notes.NONE);
     }
+  }
+
+  /**
+   * The lease into which its transaction now moves obeys no locks, so their holders must end first.
+   */
+  private @Nullable Reply withTablesLocked(
+      AnalyzedStep step, SqlStep.Checked checked, Reply tooLarge) throws SQLException {
+    PostgresWorkspace engine =
+        workspace.begin(call.schema(), readsCommitted, task.request.from().savepoints());
+    engine.enter(call.schema(), PostgresWorkspace.Context.waiting(call.lockMillis()));
+    task.begin(engine, false);
+    try {
+      try {
+        engine.lock(outgrown);
+      } finally {
+        task.end();
+      }
+    } catch (SQLException e) {
+      requireWorking(e);
+      workspace.undoStatement();
+      results.clear();
+      return failed(step, checked, engine, Map.of(), e);
+    }
+    if (run.turn() != Turn.LEAD) {
+      workspace.undoStatement();
+    }
+    return tooLarge;
+  }
+
+  private Reply tooLarge(AnalyzedStep step, SqlStep.Checked checked, PostgresWorkspace engine) {
+    outgrown = engine.written();
+    results.clear();
+    return failed(step, StepRunner.tooLarge(checked.rowBytesMax()).failureOrNull());
   }
 
   private @Nullable Reply counted(AnalyzedStep step, SqlStep.Checked checked)
@@ -214,7 +253,7 @@ final class WorkspaceStatement {
       throws SQLException {
     Map<String, String> settings = SessionScope.settingsOf(call.schema());
     boolean varies = step.has(Trait.TIME, Trait.CHANCE, Trait.CODE) || call.isLast();
-    int room = Math.max(0, Math.min(ROW_BYTES_MAX, checked.rowBytesMax()));
+    int room = Math.max(0, Math.min(Certificate.BYTES_MAX, checked.rowBytesMax()));
     PostgresWorkspace engine =
         workspace.begin(call.schema(), readsCommitted, task.request.from().savepoints());
     Execution execution = new Execution(database, engine.transaction(), step, settings);
@@ -249,7 +288,7 @@ final class WorkspaceStatement {
         workspace.undoStatement();
         return request;
       }
-      return done(step, engine, trace, settings, room);
+      return done(step, checked, engine, trace, settings, room);
     } catch (SQLException e) {
       requireWorking(e);
       workspace.undoStatement();
@@ -315,6 +354,7 @@ final class WorkspaceStatement {
 
   private @Nullable Reply done(
       AnalyzedStep step,
+      SqlStep.Checked checked,
       PostgresWorkspace engine,
       PostgresWorkspace.Trace trace,
       Map<String, String> settings,
@@ -378,11 +418,9 @@ final class WorkspaceStatement {
     if (encoded.length > room || database.history().missesEarlierHolder(effect)) {
       workspace.undoStatement();
       results.clear();
-      return failed(
-          step,
-          encoded.length > room
-              ? StepRunner.tooLarge(room).failureOrNull()
-              : SqlFailure.conflict());
+      return encoded.length > room
+          ? tooLarge(step, checked, engine)
+          : failed(step, SqlFailure.conflict());
     }
     workspace.add(encoded, rows.sequences(), false);
     return reply(
@@ -418,6 +456,9 @@ final class WorkspaceStatement {
       return task.stop() == WorkspaceTask.Stop.BLOCKED
           ? Reply.of(task.request, State.BLOCKED)
           : null;
+    } else if (PostgresWorkspace.isTooLarge(e)
+        || (kind == Engine.FailureKind.CANCELLED && !engine.written().isEmpty())) {
+      return tooLarge(step, checked, engine);
     } else if (kind == Engine.FailureKind.CANCELLED || kind == Engine.FailureKind.EXHAUSTED) {
       return failed(
           step,
@@ -427,8 +468,6 @@ final class WorkspaceStatement {
               "the statement takes more memory than a replica has for it; do it in parts"));
     } else if (!question.isEmpty()) {
       return reply(Immediate.NOTHING_DONE, Notes.asking(question));
-    } else if (PostgresWorkspace.isTooLarge(e)) {
-      return failed(step, StepRunner.tooLarge(checked.rowBytesMax()).failureOrNull());
     } else if (kind != Engine.FailureKind.STATEMENT) {
       return failed(
           step,

@@ -6,6 +6,7 @@ import dev.lockstep.sql.message.CommitteeMessage.End;
 import dev.lockstep.sql.message.CommitteeMessage.Header;
 import dev.lockstep.sql.message.CommitteeMessage.Reply;
 import dev.lockstep.sql.message.CommitteeMessage.Request;
+import dev.lockstep.sql.message.CommitteeMessage.Restore;
 import dev.lockstep.sql.message.CommitteeMessage.Run;
 import dev.lockstep.sql.message.CommitteeMessage.State;
 import dev.lockstep.sql.message.CommitteeMessage.Turn;
@@ -35,6 +36,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,6 +59,12 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
 
   /** How long the order waits for a statement that begins at a pin. By then it has its snapshot. */
   private static final long HEAD_START_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /**
+   * How long statements wait for transactions to get back the locks that the order has taken from
+   * them.
+   */
+  private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /**
    * A transaction outlives its connection briefly, because this replica may not have executed its
@@ -98,6 +106,12 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
     private long pinnedVersion;
     private int attempt;
 
+    /** Leads to its client. */
+    private @Nullable Consumer<Reply> replies;
+
+    /** Whether the order has taken its locks, and its client has not restored them yet. */
+    private boolean isDisplaced;
+
     /** How many other statements need its present one undone. */
     private int pauses;
 
@@ -124,6 +138,8 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
   private volatile long tenure = newTenure();
   private volatile Drawn drawnInLease = Drawn.NONE;
   private boolean isLeased;
+  private boolean hasDisplaced;
+  private long returnUntilNanos = System.nanoTime();
   private boolean isHeld;
   private boolean isVerified = true;
   private boolean isTicking;
@@ -227,6 +243,7 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
     if (request.attempt() > taker.attempt) {
       taker.attempt = request.attempt();
       taker.owner = owner;
+      taker.replies = task.replies;
       setTask(taker, task);
       if (!taker.hasThread && !isClosed) {
         taker.hasThread = true;
@@ -351,9 +368,11 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
     long since = System.nanoTime();
     while (task.equals(slot.task)) {
       Standing now = standing();
+      boolean waits =
+          isHeld || overlaps.isOpen() || slot.pauses > 0 || awaitsDisplaced(slot, request);
       if (request.work() instanceof End && !isHeld) {
         return null;
-      } else if (!isHeld && !overlaps.isOpen() && now != null && slot.pauses == 0) {
+      } else if (!waits && now != null) {
         Header header = request.header();
         boolean awaitsSnapshot =
             header.isPinned()
@@ -364,21 +383,41 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
                 && (run.turn() == Turn.TOGETHER
                     ? slot.pinnedAttempt != request.attempt()
                     : now.version() < run.version());
-        if (isLeased && !slot.isLeased && !header.isPinned()) {
+        if (isLeased
+            && !slot.isLeased
+            && (!header.isPinned() || slot.workspace.snapshot() != Header.NO_SNAPSHOT)) {
           return State.LEASED;
         } else if (!awaitsSnapshot && !isBehind) {
           return null;
         }
       }
-      if (System.nanoTime() - since > BEHIND_NANOS
-          && !isHeld
-          && !overlaps.isOpen()
-          && slot.pauses == 0) {
+      if (waits) {
+        since = System.nanoTime();
+      } else if (System.nanoTime() - since > BEHIND_NANOS) {
         return State.AGAIN;
       }
       await(TICK_MILLIS * 10);
     }
     return null;
+  }
+
+  /**
+   * Whether a request could take a lock that another transaction is about to get back. Notes when
+   * its own has.
+   */
+  private boolean awaitsDisplaced(Slot slot, Request request) {
+    if (slot.isDisplaced
+        && !isHeld
+        && !(request.work() instanceof Restore)
+        && slot.workspace.count() >= request.from().count()) {
+      slot.isDisplaced = false;
+      notifyAll();
+    }
+    return System.nanoTime() - returnUntilNanos < 0
+        && !isLeased
+        && request.work() instanceof Run
+        && !slot.isDisplaced
+        && slots.values().stream().anyMatch(other -> other.isDisplaced);
   }
 
   private @Nullable Reply carryOut(Slot slot, WorkspaceTask task, long version) {
@@ -455,6 +494,13 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
       endTenure();
     }
     slot.workspace.undoAll();
+  }
+
+  /** The same for the order. The client is asked to restore it once that is done. */
+  private void displace(Slot slot) {
+    slot.isDisplaced |= slot.workspace.count() > 0 && !slot.isLeased;
+    hasDisplaced |= slot.isDisplaced;
+    undo(slot);
   }
 
   /** Ends statements that are to stop or must not wait, and transactions whose clients are gone. */
@@ -539,6 +585,15 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
     drawnInLease = lease == null || now == null ? Drawn.NONE : lease.drawn();
     isHeld = false;
     overlaps.close();
+    if (hasDisplaced && !isLeased) {
+      hasDisplaced = false;
+      returnUntilNanos = System.nanoTime() + RETURN_NANOS;
+      slots.values().stream()
+          .filter(slot -> slot.isDisplaced && slot.replies != null)
+          .forEach(
+              slot ->
+                  Objects.requireNonNull(slot.replies).accept(Reply.displaced(slot.key.number())));
+    }
     notifyAll();
   }
 
@@ -640,22 +695,32 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
   void giveWay() {
     List<Slot> all = held();
     synchronized (this) {
-      all.stream().filter(slot -> slot.workspace.count() > 0).forEach(this::undo);
+      all.stream().filter(slot -> slot.workspace.mayHoldLocks()).forEach(this::displace);
     }
+  }
+
+  /**
+   * Like {@link #giveWay}, and only the snapshots from before the lease are open in the engine.
+   * They wait for its end.
+   */
+  void makeWay() {
+    giveWay();
+    end(slot -> slot.isLeased || slot.workspace.snapshot() == Header.NO_SNAPSHOT);
   }
 
   /** Like {@link #hold}, and no transaction is open in the engine. */
   void endAll() {
-    List<Slot> all = held();
-    synchronized (this) {
-      for (Slot slot : all) {
-        if (slot.workspace.hasTenure()) {
-          endTenure();
-        }
-        slot.workspace.end();
-        if (slot.owner == null) {
-          slots.remove(slot.key);
-        }
+    giveWay();
+    end(slot -> true);
+  }
+
+  private synchronized void end(Predicate<Slot> ends) {
+    for (Slot slot : slots.values().stream().filter(ends).toList()) {
+      slot.isDisplaced &=
+          slot.workspace.snapshot() == Header.NO_SNAPSHOT; // nothing restores a snapshot
+      slot.workspace.end();
+      if (slot.owner == null) {
+        slots.remove(slot.key);
       }
     }
   }

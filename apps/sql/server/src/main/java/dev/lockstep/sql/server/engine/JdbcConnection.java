@@ -174,9 +174,7 @@ final class JdbcConnection {
       running = statement;
       statement.setMaxRows(maxRows);
       JdbcParameters.bind(statement, parameters);
-      boolean isQuery = statement.execute();
-      passOnNotices(statement);
-      if (isQuery) {
+      if (statement.execute()) {
         try (ResultSet results = statement.getResultSet()) {
           List<SqlColumn> columns = known.columnsOrNull;
           if (columns == null || !JdbcRows.haveTypes(results.getMetaData(), columns)) {
@@ -198,6 +196,7 @@ final class JdbcConnection {
     } finally {
       running = null;
       if (!statement.isClosed()) {
+        passOnNotices(statement);
         statement.clearWarnings();
       }
     }

@@ -21,8 +21,11 @@ public final class PostgresSessionFunctions {
   static final String ASKS = "lockstep asks ";
   static final String TOO_LARGE = "lockstep has no room";
 
-  /** What a message takes beside its content, so that many short ones are bounded too. */
-  private static final int MESSAGE_BYTES = 64;
+  /**
+   * What a message counts for beside its content. The driver takes much memory for each, so short
+   * ones are bounded too.
+   */
+  private static final int MESSAGE_BYTES = 256;
 
   /** PostgreSQL keeps the keys of two integers apart from the others. */
   private static final String PAIR =

@@ -41,7 +41,12 @@ public final class PostgresWorkspace {
       long timeMicros,
       long seed,
       Map<String, Boolean> answers,
-      boolean plansForValues) {}
+      boolean plansForValues) {
+    /** For Lockstep's own statements, which report nothing. */
+    public static Context waiting(int lockMillis) {
+      return new Context(Map.of(), lockMillis, 0, 0, 0, Map.of(), false);
+    }
+  }
 
   /**
    * What a statement has done.
@@ -188,6 +193,21 @@ public final class PostgresWorkspace {
     }
   }
 
+  /** The tables that were written since {@link #enter}, even if that has been undone. */
+  public Set<String> written() {
+    return told.stream()
+        .filter(each -> each.kind == '+' || each.kind == '-')
+        .map(each -> control.layout().root(DatabaseSchema.name(each.schema, each.name)))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /**
+   * Waits until no other transaction has written or locked rows of these tables, and keeps it so.
+   */
+  public void lock(Set<String> tables) throws SQLException {
+    connection.run("LOCK TABLE " + String.join(", ", tables) + " IN EXCLUSIVE MODE");
+  }
+
   /**
    * What was done since {@link #enter}, with the locks that go with its rows.
    *
@@ -214,7 +234,6 @@ public final class PostgresWorkspace {
                 each.kind == '+' ? 1 : -1);
       }
     }
-    told.clear();
     trace
         .rows
         .locks()

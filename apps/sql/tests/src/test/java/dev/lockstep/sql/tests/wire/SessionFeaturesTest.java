@@ -274,6 +274,61 @@ class SessionFeaturesTest {
   }
 
   @Test
+  void aTransactionThatOutgrowsACommandEndsNoOther() throws Exception {
+    run(one, "CREATE TABLE page (id int PRIMARY KEY, body text); INSERT INTO page VALUES (0, '')");
+    run(one, "BEGIN; UPDATE page SET body = 'edited'");
+    run(other, "INSERT INTO page SELECT id, repeat('x', 50000) FROM generate_series(1, 100) id");
+    run(other, "BEGIN; INSERT INTO page VALUES (101, repeat('y', 5000000))");
+    fails(
+        one,
+        "SAVEPOINT s; SET LOCAL lock_timeout = 50; INSERT INTO page VALUES (101, '')",
+        "55P03");
+    run(other, "CREATE TABLE beside_page (); COMMIT");
+    run(one, "ROLLBACK TO s; COMMIT");
+    assertThat(group.value("SELECT sum(length(body)) FROM page")).isEqualTo("10000006");
+  }
+
+  @Test
+  void aStatementThatNeedsTheLeaseWaitsForTheWritersOfItsTableAndSparesSnapshots()
+      throws Exception {
+    run(one, "CREATE TABLE scan (id int PRIMARY KEY, body text); INSERT INTO scan VALUES (0, '')");
+    try (Connection reader = group.front.connect()) {
+      run(reader, "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SELECT count(*) FROM scan");
+      run(one, "BEGIN; UPDATE scan SET body = 'edited'");
+      String large =
+          "INSERT INTO scan SELECT id, repeat('x', 1000000) FROM generate_series(1, 26) id";
+      run(other, "SET lock_timeout = 50");
+      fails(other, large, "55P03");
+      run(one, "COMMIT");
+      run(other, large);
+      assertThat(Front.value(reader, "SELECT count(*) FROM scan")).isEqualTo("1");
+    }
+    assertThat(group.value("SELECT sum(length(body)) FROM scan")).isEqualTo("26000006");
+    run(one, "DROP TABLE scan");
+  }
+
+  @Test
+  void locksAreBackBeforeAnybodyGoesOnAfterADefinition() throws Exception {
+    run(one, "BEGIN; SELECT * FROM counter WHERE id = 9 FOR UPDATE");
+    for (String form :
+        List.of("CREATE TABLE unrelated ()", "BEGIN; DROP TABLE unrelated; COMMIT")) {
+      run(other, form);
+      fails(other, "SELECT * FROM counter WHERE id = 9 FOR UPDATE NOWAIT", "55P03");
+    }
+    run(one, NEXT.formatted(9) + "; COMMIT");
+  }
+
+  @Test
+  void aWriterOfAnotherRowDoesNotEndATransactionThatWasRestored() throws Exception {
+    run(one, "BEGIN; " + NEXT.formatted(90));
+    run(one, NEXT.formatted(90));
+    run(other, NEXT.formatted(7));
+    run(other, "CREATE TABLE between_writers ()");
+    run(one, NEXT.formatted(90) + "; COMMIT");
+    assertThat(group.value("SELECT n FROM counter WHERE id = 90")).isEqualTo("3");
+  }
+
+  @Test
   void aSettingTakesEffectOrWarns() throws Exception {
     try (Statement statement = one.createStatement()) {
       statement.execute("SET work_mem = '64MB'");
