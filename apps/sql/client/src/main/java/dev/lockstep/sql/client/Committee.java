@@ -32,6 +32,8 @@ final class Committee {
   /** Longer than the group waits between two complaints of one client. */
   private static final long SUSPICION_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final ReplicatedSqlClient client;
   private final long madeNanos = System.nanoTime();
   private final AtomicLong numbers = new AtomicLong();
@@ -40,6 +42,7 @@ final class Committee {
   /** Until when each replica that has failed a statement comes last. */
   private final Map<Integer, Long> suspects = new ConcurrentHashMap<>();
 
+  private volatile long slowUntilNanos = madeNanos;
   private long turn = -1;
   private List<Integer> order = List.of();
   private long complainedNanos = madeNanos - COMPLAINT_NANOS;
@@ -71,6 +74,36 @@ final class Committee {
    * too high. Null if too few answer.
    */
   @Nullable Standing inquire(long deadline) throws SQLException {
+    List<Standing> reports = reports(deadline);
+    if (reports.isEmpty()) {
+      return null;
+    }
+    // The (f+1)th highest is no higher than that of a correct replica, and no lower.
+    int vouched = reports.size() - 1 - client.faults();
+    return new Standing(
+        covering(reports),
+        sorted(reports, Standing::timeMicros)[vouched],
+        sorted(reports, Standing::notified)[vouched],
+        0,
+        List.of());
+  }
+
+  /**
+   * A version that covers every commit that was acknowledged before these reports were asked for.
+   */
+  long covering(List<Standing> reports) {
+    return sorted(reports, Standing::version)[
+        Math.min(reports.size(), client.all().size() - client.faults()) - 1];
+  }
+
+  /** A version that all later inquiries cover, because n-f replicas say that they have it. */
+  long settled(List<Standing> reports) {
+    return sorted(reports, Standing::version)[
+        Math.max(0, reports.size() - (client.all().size() - client.faults()))];
+  }
+
+  /** Those of at least n-f replicas; none if fewer answer. */
+  List<Standing> reports(long deadline) throws SQLException {
     List<Integer> all = client.all();
     int needed = all.size() - client.faults();
     client.links().awaitConnected(all, madeNanos + CONNECT_NANOS);
@@ -81,7 +114,7 @@ final class Committee {
       client.links().send(all, new Inquiry(number));
       if (!inquiring.enough.await(
           Math.min(INQUIRY_NANOS, deadline - System.nanoTime()), TimeUnit.NANOSECONDS)) {
-        return null;
+        return List.of();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -101,14 +134,7 @@ final class Committee {
                         .count()
                     > client.faults())
         .forEach(this::learn);
-    // The (f+1)th highest is no higher than that of a correct replica, and no lower.
-    int vouched = reports.size() - 1 - client.faults();
-    return new Standing(
-        sorted(reports, Standing::version)[needed - 1],
-        sorted(reports, Standing::timeMicros)[vouched],
-        sorted(reports, Standing::notified)[vouched],
-        0,
-        List.of());
+    return reports;
   }
 
   private static long[] sorted(List<Standing> reports, ToLongFunction<Standing> value) {
@@ -167,6 +193,15 @@ final class Committee {
     candidates.sort(
         Comparator.comparing(replica -> suspects.getOrDefault(replica, madeNanos) - madeNanos));
     return candidates;
+  }
+
+  /** Whether a {@link QuickQuery} has lately waited in vain. */
+  boolean isSlow() {
+    return System.nanoTime() - slowUntilNanos < 0;
+  }
+
+  void noteSlow() {
+    slowUntilNanos = System.nanoTime() + SLOW_NANOS;
   }
 
   /** All transactions of this client do without a replica for a while, if they can. */

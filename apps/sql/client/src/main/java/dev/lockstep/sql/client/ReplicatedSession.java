@@ -332,7 +332,7 @@ final class ReplicatedSession implements SqlSession {
       return ordered(step, deadline);
     }
     if (sql != null && !client.isWriter(sql)) {
-      StepResult read = readAlone(step, deadline);
+      StepResult read = single.query(client.route(), schemaText(), step, deadline);
       if (!SingleSteps.needsWriting(read)) {
         return read;
       }

@@ -24,6 +24,7 @@ final class SingleSteps {
   /** How often a step is run that conflicts with others. */
   private static final int TRIES_MAX = 10;
 
+  private volatile @Nullable QuickQuery asking;
   private volatile @Nullable ReadTransaction reading;
   private volatile @Nullable WriteTransaction writing;
 
@@ -56,6 +57,18 @@ final class SingleSteps {
         reading = null;
         alone.end();
       }
+    }
+  }
+
+  /** Like {@link #read}, in a group with a committee. */
+  StepResult query(Route route, String schema, SqlStep step, long deadline) throws SQLException {
+    QuickQuery quick = new QuickQuery(route, schema, step);
+    asking = quick;
+    try {
+      StepResult result = quick.resultOrNull(deadline);
+      return result != null ? result : read(route, schema, step, ReadTransaction.clock(), deadline);
+    } finally {
+      asking = null;
     }
   }
 
@@ -126,6 +139,7 @@ final class SingleSteps {
   }
 
   void cancel() {
+    Optional.ofNullable(asking).ifPresent(QuickQuery::cancel);
     Optional.ofNullable(writing).ifPresent(WriteTransaction::cancel);
     Optional.ofNullable(reading).ifPresent(ReadTransaction::cancel);
   }

@@ -44,6 +44,7 @@ final class CommitteeCodec {
           .u8(reply.state().ordinal())
           .i64(answer.transaction())
           .i32(answer.attempt())
+          .i32(answer.index())
           .i64(answer.version());
       MessageCodec.writeStepResult(out, answer.result());
       reply.notes().write(out);
@@ -105,7 +106,7 @@ final class CommitteeCodec {
               new Reply(
                   in.constant(State.values()),
                   new SessionMessage.Answer(
-                      in.i64(), in.i32(), 0, in.i64(), MessageCodec.readStepResult(in)),
+                      in.i64(), in.i32(), in.i32(), in.i64(), MessageCodec.readStepResult(in)),
                   Notes.read(in),
                   Endorsement.read(in));
           default -> throw ValueCodec.malformed("There is no message " + kind);

@@ -112,7 +112,13 @@ public sealed interface CommitteeMessage {
     /**
      * It begins where a {@link SqlCommand.Pin} with this attempt is ordered, and waits for no lock.
      */
-    TOGETHER
+    TOGETHER,
+    /**
+     * The step is a query that stands alone, and ends its transaction. The answer has the version
+     * before it, and as its index how many commits it may have seen beyond that. Whatever is not a
+     * plain query, or fails, gets {@link State#GONE}.
+     */
+    QUERY
   }
 
   /** How a request has fared. */

@@ -17,6 +17,7 @@ import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.Trait;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
+import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import dev.lockstep.sql.server.engine.RowLock;
 import dev.lockstep.sql.server.engine.TableInfo;
 import java.sql.SQLException;
@@ -123,9 +124,10 @@ final class Execution {
    * engine has it.
    *
    * @param ids the values that were drawn for all of them; null if they use the engine's sequences
+   * @param then follows the text of each
    * @param results gets one for each that is done
    */
-  void reported(@Nullable List<Long> ids, List<StepResult> results)
+  void reported(@Nullable List<Long> ids, String then, List<StepResult> results)
       throws SQLException, RefusedSql {
     if (step.has(Trait.CODE)) {
       transaction.control().planFunctionsFor(comment);
@@ -136,12 +138,45 @@ final class Execution {
       Analysis analysis = step.analyses().get(i);
       StepResult.Done done =
           ids == null
-              ? execute(i, analysis.plain(), List.of())
-              : execute(i, Objects.requireNonNull(analysis.numbered()), split.get(i));
+              ? execute(i, analysis.plain(), List.of(), then)
+              : execute(i, Objects.requireNonNull(analysis.numbered()), split.get(i), then);
       keys = checkBatch(done, keys);
       results.add(done);
       locks.addAll(analysis.locking().tables());
     }
+  }
+
+  /**
+   * The same for a batch of one text, whose failure then names no statement. Does nothing and
+   * returns false for any other.
+   */
+  boolean reportedTogether(
+      PostgresWorkspace engine, @Nullable List<Long> ids, List<StepResult> results)
+      throws SQLException, RefusedSql {
+    Analysis first = step.analyses().get(0);
+    Plan plan = ids == null ? first.plain() : Objects.requireNonNull(first.numbered());
+    List<List<Long>> split = ids == null ? List.of() : split(ids);
+    List<List<SqlParameter>> values = new ArrayList<>();
+    for (SqlStatement each : step.statements()) {
+      if (!each.sql().equals(step.statements().get(0).sql())
+          || each.keys().wanted()
+          || each.parameters().size() != plan.given()
+          || first.locking().query() != null) {
+        return false;
+      }
+      values.add(
+          plan.bind(
+              each.parameters(), ids == null ? List.of() : split.get(values.size()), UNUSED, 0));
+    }
+    if (step.has(Trait.CODE)) {
+      transaction.control().planFunctionsFor(comment);
+    }
+    long[] counts = engine.executeTogether(plan.sql() + comment, values);
+    if (counts != null) {
+      Arrays.stream(counts).mapToObj(Execution::counted).forEach(results::add);
+      locks.addAll(first.locking().tables());
+    }
+    return counts != null;
   }
 
   /** Returns how many rows of generated keys there are with this result. */
@@ -319,12 +354,17 @@ final class Execution {
 
   private StepResult.Done execute(int index, Plan plan, List<Long> ids)
       throws SQLException, RefusedSql {
+    return execute(index, plan, ids, "");
+  }
+
+  private StepResult.Done execute(int index, Plan plan, List<Long> ids, String then)
+      throws SQLException, RefusedSql {
     SqlStatement statement = step.statements().get(index);
     Locking locking = step.analyses().get(index).locking();
     String query = locking.query();
     SqlResult result =
         transaction.execute(
-            (query == null ? plan.sql() : query) + comment,
+            (query == null ? plan.sql() : query) + comment + then,
             plan.bind(statement.parameters(), ids, UNUSED, 0),
             query == null ? statement.maxRows() : 0,
             statement.keys());

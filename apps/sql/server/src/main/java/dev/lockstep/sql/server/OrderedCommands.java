@@ -154,6 +154,9 @@ final class OrderedCommands {
               || command instanceof SqlCommand.Part
               || command instanceof SqlCommand.ExecuteNow
               || command instanceof Lease;
+      if (changes) {
+        speculation.workspaces().expect(state.version + 1);
+      }
       boolean remembered = changes && !replaying && speculation.isVerified();
       Long expected = remembered ? outcomes.begin(name) : null;
       Transactions transactions = transactions();

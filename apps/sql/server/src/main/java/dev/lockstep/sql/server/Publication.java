@@ -45,6 +45,7 @@ final class Publication {
   private final boolean isLeased;
   private final RowChanges changes = new RowChanges();
   private final Set<String> written = new TreeSet<>();
+  private final byte[] digest;
   private final long tenure;
   private final long since;
 
@@ -57,6 +58,7 @@ final class Publication {
     certificate = command.certificate();
     usedTables = command.tables();
     effects = StatementEffect.of(certificate);
+    digest = certificate.digest();
     tenure = certificate.tenure();
     since = effects.stream().mapToLong(StatementEffect::version).min().orElseThrow();
     for (StatementEffect effect : effects) {
@@ -70,8 +72,7 @@ final class Publication {
 
   /** What it commits. */
   Effect effect() {
-    return new Effect(
-        ByteBuffer.wrap(certificate.digest()).getLong(), changes.size(), changes.locks(), tenure);
+    return new Effect(ByteBuffer.wrap(digest).getLong(), changes.size(), changes.locks(), tenure);
   }
 
   /** The tables that it writes, if it is serializable. */
@@ -146,9 +147,7 @@ final class Publication {
    * locks find its rows.
    */
   private boolean commits(@Nullable Workspace workspace, long version) {
-    if (workspace == null
-        || !workspace.hasTenure()
-        || !Arrays.equals(workspace.digest(), certificate.digest())) {
+    if (workspace == null || !workspace.hasTenure() || !Arrays.equals(workspace.digest(), digest)) {
       return false;
     }
     try {

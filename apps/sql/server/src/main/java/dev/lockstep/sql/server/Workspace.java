@@ -28,6 +28,9 @@ final class Workspace {
   @SuppressWarnings("ArrayRecordComponent")
   private record Link(byte[] digest, Map<String, SequenceState> sequences) {}
 
+  /** Each depth makes another text of a statement for the engine to prepare. */
+  private static final int DEPTH_AHEAD_MAX = 8;
+
   private final PostgresWorkspaces engines;
   private final List<Link> chain =
       new ArrayList<>(List.of(new Link(Certificate.start(), Map.of())));
@@ -112,21 +115,36 @@ final class Workspace {
       throws SQLException {
     PostgresWorkspace open = engine == null ? engines.open(schema, readsCommitted) : engine;
     engine = open;
+    if (savepoints.contains(count())) {
+      return open;
+    }
     Set<Integer> kept = new HashSet<>(wanted);
-    int depth = 0;
-    while (depth < savepoints.size()
-        && (savepoints.get(depth) == count() || kept.contains(savepoints.get(depth)))) {
-      depth++;
+    int depth = savepoints.size();
+    while (depth > 0 && !kept.contains(savepoints.get(depth - 1))) {
+      depth--;
     }
     if (depth < savepoints.size()) {
       open.release(depth);
       savepoints.subList(depth, savepoints.size()).clear();
     }
-    if (!savepoints.contains(count())) {
-      open.savepoint(savepoints.size());
-      savepoints.add(count());
-    }
+    open.savepoint(savepoints.size());
+    savepoints.add(count());
     return open;
+  }
+
+  /**
+   * A text that follows a statement and sets the savepoint for the next one, which saves a round
+   * trip. It may be empty. If it is not, {@link #onSavepointAhead} must follow the statement's
+   * effect.
+   */
+  String savepointAhead() {
+    return savepoints.size() < DEPTH_AHEAD_MAX
+        ? PostgresWorkspace.thenSavepoint(savepoints.size())
+        : "";
+  }
+
+  void onSavepointAhead() {
+    savepoints.add(count());
   }
 
   /** Returns to the last savepoint. */

@@ -81,6 +81,8 @@ final class WorkspaceRequest {
     if (request.work() instanceof End) {
       workspace.end();
       return Reply.of(request, State.DONE);
+    } else if (task.isQuery()) {
+      return SingleQuery.run(database, all, task, version);
     } else if (header.snapshot() != workspace.snapshot()) {
       return Reply.of(request, State.GONE);
     } else if (!workspace.moveTo(request.from())) {

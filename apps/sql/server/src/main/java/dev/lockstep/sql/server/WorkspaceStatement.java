@@ -53,6 +53,9 @@ final class WorkspaceStatement {
 
     Overlaps overlaps();
 
+    /** Like {@link #version}, but it also counts a commit that is under way. */
+    long versionAtMost();
+
     /**
      * The sequences that were drawn from within the schema lease, where only one session can have
      * done that.
@@ -72,6 +75,9 @@ final class WorkspaceStatement {
   private long version;
   private Drawn drawn = Drawn.NONE;
   private boolean readsCommitted;
+
+  /** Then its statements run one by one, to find out which fails. */
+  private boolean hasBatchFailed;
 
   /** The tables that it has written, if those rows were too many. */
   private Set<String> outgrown = Set.of();
@@ -252,7 +258,7 @@ final class WorkspaceStatement {
       Map<String, SequenceState> before)
       throws SQLException {
     Map<String, String> settings = SessionScope.settingsOf(call.schema());
-    boolean varies = step.has(Trait.TIME, Trait.CHANCE, Trait.CODE) || call.isLast();
+    boolean varies = step.has(Trait.TIME, Trait.CHANCE, Trait.CODE, Trait.SESSION) || call.isLast();
     int room = Math.max(0, Math.min(Certificate.BYTES_MAX, checked.rowBytesMax()));
     PostgresWorkspace engine =
         workspace.begin(call.schema(), readsCommitted, task.request.from().savepoints());
@@ -262,11 +268,13 @@ final class WorkspaceStatement {
         new PostgresWorkspace.Context(
             settings,
             call.lockMillis(),
-            room,
             header.timeMicros(),
             varies ? StepRunner.seed(header.seed(), call.index()) : 0,
             call.answers(),
             step.onlyReads() && step.needsVouchers()));
+    boolean together =
+        step.batch() && step.statements().size() > 1 && before.isEmpty() && !hasBatchFailed;
+    String then = isFollowedByNothing(step) && before.isEmpty() ? workspace.savepointAhead() : "";
     try {
       if (step.has(Trait.RECALLS) && !before.isEmpty()) {
         engine.recall(within(call.drawn().then(host.drawnInLease()), before));
@@ -274,7 +282,10 @@ final class WorkspaceStatement {
       engine.transaction().control().position(before);
       task.begin(engine, !before.isEmpty());
       try {
-        execution.reported(ids, results);
+        together = together && execution.reportedTogether(engine, ids, results);
+        if (!together) {
+          execution.reported(ids, then, results);
+        }
         if (call.isLast() && database.workspaces().defers()) {
           engine.checkDeferred();
         }
@@ -288,15 +299,39 @@ final class WorkspaceStatement {
         workspace.undoStatement();
         return request;
       }
-      return done(step, checked, engine, trace, settings, room);
+      int count = workspace.count();
+      Reply reply = done(step, checked, engine, trace, settings, room);
+      if (!then.isEmpty() && workspace.count() > count) {
+        workspace.onSavepointAhead();
+      }
+      return reply;
     } catch (SQLException e) {
       requireWorking(e);
       workspace.undoStatement();
+      if (together
+          && database.engine().kindOf(e) == Engine.FailureKind.STATEMENT
+          && !PostgresWorkspace.isTooLarge(e)) {
+        hasBatchFailed = true;
+        results.clear();
+        return execute(step, checked, ids, before);
+      }
       return failed(step, checked, engine, before, e);
     } catch (RefusedSql e) {
       workspace.undoStatement();
       return failed(step, e.failure());
     }
+  }
+
+  /**
+   * Whether the step has an effect if it succeeds, and that is complete when its one statement
+   * returns.
+   */
+  private boolean isFollowedByNothing(AnalyzedStep step) {
+    return !step.batch()
+        && !step.onlyReads()
+        && !step.has(Trait.CODE)
+        && !call.isLast()
+        && !step.statements().get(0).keys().wanted();
   }
 
   private static Drawn within(Drawn drawn, Map<String, SequenceState> sequences) {

@@ -53,6 +53,10 @@ final class WorkspaceTask {
     this.replies = replies;
   }
 
+  boolean isQuery() {
+    return request.work() instanceof Run run && run.turn() == Turn.QUERY;
+  }
+
   synchronized Stop stop() {
     return stop;
   }

@@ -135,6 +135,7 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
 
   private volatile @Nullable Standing standing;
   private volatile long announced;
+  private volatile long expected;
   private volatile long tenure = newTenure();
   private volatile Drawn drawnInLease = Drawn.NONE;
   private boolean isLeased;
@@ -186,6 +187,11 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
   @Override
   public long version() {
     return announced;
+  }
+
+  @Override
+  public long versionAtMost() {
+    return expected;
   }
 
   @Override
@@ -339,7 +345,8 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
         if (reply != null && task.equals(slot.task)) {
           setTask(slot, null);
         }
-        if (task.request.work() instanceof End) {
+        if (task.request.work() instanceof End
+            || (task.isQuery() && slot.task == null && slot.workspace.engineOrNull() == null)) {
           slots.remove(slot.key, slot);
         }
         notifyAll();
@@ -354,7 +361,7 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
     if (!(task.request.work() instanceof Run run) || standing == null) {
       return 0;
     }
-    return run.turn() == Turn.LEAD
+    return run.turn() == Turn.LEAD || run.turn() == Turn.QUERY
         ? standing.version()
         : run.turn() == Turn.TOGETHER ? slot.pinnedVersion : run.version();
   }
@@ -415,7 +422,8 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
     }
     return System.nanoTime() - returnUntilNanos < 0
         && !isLeased
-        && request.work() instanceof Run
+        && request.work() instanceof Run run
+        && run.turn() != Turn.QUERY
         && !slot.isDisplaced
         && slots.values().stream().anyMatch(other -> other.isDisplaced);
   }
@@ -581,6 +589,7 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
   synchronized void resume(@Nullable Standing now, @Nullable SchemaLease lease) {
     standing = now;
     announced = now == null ? 0 : now.version();
+    expected = announced;
     isLeased = lease != null;
     drawnInLease = lease == null || now == null ? Drawn.NONE : lease.drawn();
     isHeld = false;
@@ -595,6 +604,11 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
                   Objects.requireNonNull(slot.replies).accept(Reply.displaced(slot.key.number())));
     }
     notifyAll();
+  }
+
+  /** A command begins that may commit something. */
+  void expect(long version) {
+    expected = version;
   }
 
   /** A commit is about to become visible. */

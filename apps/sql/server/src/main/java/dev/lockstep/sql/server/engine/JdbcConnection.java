@@ -124,14 +124,17 @@ final class JdbcConnection {
     listenerOrNull = listener;
   }
 
-  private void passOnNotices(Statement statement) throws SQLException {
-    if (listenerOrNull != null) {
+  private void takeNotices(Statement statement) throws SQLException {
+    if (statement.isClosed()) {
+      return;
+    } else if (listenerOrNull != null) {
       for (SQLWarning each = statement.getWarnings(); each != null; each = each.getNextWarning()) {
         if (each instanceof PSQLWarning own && own.getServerErrorMessage() != null) {
           listenerOrNull.accept(own.getServerErrorMessage());
         }
       }
     }
+    statement.clearWarnings();
   }
 
   private Prepared prepare(String sql, SqlStatement.Keys keys) throws SQLException {
@@ -195,10 +198,7 @@ final class JdbcConnection {
       return new SqlResult(null, count, generated);
     } finally {
       running = null;
-      if (!statement.isClosed()) {
-        passOnNotices(statement);
-        statement.clearWarnings();
-      }
+      takeNotices(statement);
     }
   }
 
@@ -220,6 +220,7 @@ final class JdbcConnection {
       return statement.executeLargeBatch();
     } finally {
       running = null;
+      takeNotices(statement);
     }
   }
 
@@ -397,6 +398,8 @@ final class JdbcConnection {
     try {
       if (isNested()) {
         runUncancelled("ROLLBACK TO " + savepointOrNull);
+      } else if (jdbc.getAutoCommit()) {
+        jdbc.setAutoCommit(false);
       } else {
         jdbc.rollback();
       }

@@ -18,6 +18,12 @@ public final class PostgresSessionFunctions {
   /** An error with this state passes {@code WHEN OTHERS}. */
   static final String INTERRUPTION = "P0004";
 
+  /**
+   * The kind of a message with a written row. Its hint is the old version and its detail the new
+   * one; either may be empty.
+   */
+  static final char ROWS = 'R';
+
   static final String ASKS = "lockstep asks ";
   static final String TOO_LARGE = "lockstep has no room";
 
@@ -50,14 +56,15 @@ public final class PostgresSessionFunctions {
   private static final String RECORD =
       """
       CREATE OR REPLACE FUNCTION @.record() RETURNS trigger LANGUAGE plpgsql %s AS $$
-      DECLARE used bigint; content pg_catalog.text;
+      DECLARE used bigint; content pg_catalog.text := ''; earlier pg_catalog.text := '';
       BEGIN
         IF TG_NARGS > 0 AND TG_OP <> 'DELETE' THEN
           PERFORM @.read_back(@.bounded(NEW::pg_catalog.text), pg_catalog.pg_typeof(NEW));
         END IF;
         IF pg_catalog.current_setting('lockstep.tag', true) <> '' THEN
-          IF TG_OP <> 'INSERT' THEN content := OLD::pg_catalog.text; %s END IF;
-          IF TG_OP <> 'DELETE' THEN content := NEW::pg_catalog.text; %s END IF;
+          IF TG_OP <> 'INSERT' THEN earlier := OLD::pg_catalog.text; END IF;
+          IF TG_OP <> 'DELETE' THEN content := NEW::pg_catalog.text; END IF;
+          %s
         ELSIF pg_catalog.current_setting('lockstep.recording', true) = 'on' THEN
           IF TG_OP <> 'INSERT' THEN INSERT INTO @.written VALUES (TG_RELID, -1, OLD::text); END IF;
           IF TG_OP <> 'DELETE' THEN INSERT INTO @.written VALUES (TG_RELID, 1, @.bounded(NEW::text)); END IF;
@@ -66,9 +73,7 @@ public final class PostgresSessionFunctions {
       END $$;
       """
           .formatted(
-              PostgresSettings.FIXED,
-              tell('-', "TG_TABLE_SCHEMA", "TG_TABLE_NAME"),
-              tell('+', "TG_TABLE_SCHEMA", "TG_TABLE_NAME"));
+              PostgresSettings.FIXED, tell(ROWS, "TG_TABLE_SCHEMA", "TG_TABLE_NAME", "earlier"));
 
   private static final String NOTIFY =
       """
@@ -159,15 +164,19 @@ public final class PostgresSessionFunctions {
    * call.
    */
   private static String tell(char kind, String schema, String name) {
+    return tell(kind, schema, name, "''");
+  }
+
+  private static String tell(char kind, String schema, String name, String hint) {
     return """
         used := pg_catalog.current_setting('lockstep.used');
-        IF pg_catalog.set_config('lockstep.used', (used + pg_catalog.octet_length(content) + %d)::pg_catalog.text, true)::bigint
+        IF pg_catalog.set_config('lockstep.used', (used + pg_catalog.octet_length(content) + pg_catalog.octet_length(%s) + %d)::pg_catalog.text, true)::bigint
             > pg_catalog.current_setting('lockstep.room')::bigint THEN
           RAISE assert_failure USING MESSAGE = '%s';
         END IF;
         RAISE INFO USING MESSAGE = pg_catalog.current_setting('lockstep.tag') || '%c' || used,
-          DETAIL = content, SCHEMA = %s, TABLE = %s;"""
-        .formatted(MESSAGE_BYTES, TOO_LARGE, kind, schema, name);
+          DETAIL = content, SCHEMA = %s, TABLE = %s, HINT = %1$s;"""
+        .formatted(hint, MESSAGE_BYTES, TOO_LARGE, kind, schema, name);
   }
 
   private static String locks() {

@@ -56,6 +56,10 @@ final class PostgresTransaction extends JdbcTransaction {
     this.engine = engine;
   }
 
+  static boolean isPlainChange(String sql) {
+    return PLAIN_CHANGE.matcher(sql).lookingAt();
+  }
+
   void startWithoutSnapshot(String schema) throws SQLException {
     startIn(schema);
     // Settings are undone with the transaction in which they were made.
@@ -101,7 +105,7 @@ final class PostgresTransaction extends JdbcTransaction {
   @Override
   public long[] executeTogetherOrNull(String sql, List<List<SqlParameter>> values)
       throws SQLException {
-    if (values.size() < TOGETHER_LEAST || !PLAIN_CHANGE.matcher(sql).lookingAt()) {
+    if (values.size() < TOGETHER_LEAST || !isPlainChange(sql)) {
       return null;
     }
     return together(() -> connection().executeBatch(sql, values), values.size());

@@ -1,17 +1,21 @@
 package dev.lockstep.sql.server.engine;
 
+import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.Notification;
 import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlStatement;
 import java.security.SecureRandom;
+import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -31,20 +35,18 @@ public final class PostgresWorkspace {
   /**
    * What statements run under.
    *
-   * @param room how many bytes one may report
    * @param plansForValues whether the planner looks at the values of parameters
    */
   public record Context(
       Map<String, String> settings,
       int lockMillis,
-      int room,
       long timeMicros,
       long seed,
       Map<String, Boolean> answers,
       boolean plansForValues) {
     /** For Lockstep's own statements, which report nothing. */
     public static Context waiting(int lockMillis) {
-      return new Context(Map.of(), lockMillis, 0, 0, 0, Map.of(), false);
+      return new Context(Map.of(), lockMillis, 0, 0, Map.of(), false);
     }
   }
 
@@ -62,7 +64,17 @@ public final class PostgresWorkspace {
 
   private record Told(long at, char kind, String schema, String name, String content) {}
 
+  /** What earlier statements may have reported before the count starts again. */
+  private static final long CARRIED_BYTES_MAX = 64 << 10;
+
   private static final SecureRandom TAGS = new SecureRandom();
+
+  /**
+   * The driver reads no reports while it sends a batch. So that must fit into the socket, or both
+   * sides would wait.
+   */
+  private static final long UNREAD_BYTES_MAX = 32 << 10;
+
   private static final String OWN = EngineControl.OWN_SCHEMA;
   private static final String ENTER =
       """
@@ -131,6 +143,11 @@ public final class PostgresWorkspace {
     pending.append("SAVEPOINT s_").append(depth).append("; ");
   }
 
+  /** The text that sets it after a statement. */
+  public static String thenSavepoint(int depth) {
+    return "; SAVEPOINT s_" + depth;
+  }
+
   /** Releases the savepoint of a depth and those above it, with the next {@link #enter}. */
   public void release(int depth) {
     pending.append("RELEASE s_").append(depth).append("; ");
@@ -150,13 +167,17 @@ public final class PostgresWorkspace {
 
   /** Prepares for a statement, in one round trip at most. */
   public void enter(String schema, Context context) throws SQLException {
+    boolean hasToldMuch =
+        !told.isEmpty()
+            && told.get(told.size() - 1).at + told.get(told.size() - 1).content.length()
+                > CARRIED_BYTES_MAX;
     told.clear();
-    if (!pending.isEmpty() || !context.equals(entered)) {
+    if (!pending.isEmpty() || !context.equals(entered) || hasToldMuch) {
       List<Object> values =
           new ArrayList<>(
               List.of(
                   tag,
-                  "" + context.room,
+                  "" + Certificate.BYTES_MAX,
                   "" + context.lockMillis,
                   context.plansForValues ? "force_custom_plan" : "force_generic_plan",
                   Instant.EPOCH.plus(context.timeMicros, ChronoUnit.MICROS).toString(),
@@ -177,13 +198,19 @@ public final class PostgresWorkspace {
     if (text != null && text.startsWith(tag)) {
       long at = Long.parseLong(text.substring(tag.length() + 1));
       forgetFrom(at);
-      told.add(
-          new Told(
-              at,
-              text.charAt(tag.length()),
-              Objects.toString(message.getSchema(), ""),
-              Objects.toString(message.getTable(), ""),
-              Objects.toString(message.getDetail(), "")));
+      char kind = text.charAt(tag.length());
+      String schema = Objects.toString(message.getSchema(), "");
+      String name = Objects.toString(message.getTable(), "");
+      if (kind == PostgresSessionFunctions.ROWS) {
+        Optional.ofNullable(message.getHint())
+            .filter(row -> !row.isEmpty())
+            .ifPresent(row -> told.add(new Told(at, '-', schema, name, row)));
+        Optional.ofNullable(message.getDetail())
+            .filter(row -> !row.isEmpty())
+            .ifPresent(row -> told.add(new Told(at, '+', schema, name, row)));
+      } else {
+        told.add(new Told(at, kind, schema, name, Objects.toString(message.getDetail(), "")));
+      }
     }
   }
 
@@ -292,6 +319,53 @@ public final class PostgresWorkspace {
                       .collect(Collectors.joining(", ")),
                   each.getKey().mode().name().replace('_', ' ')));
     }
+  }
+
+  /**
+   * Executes a change that returns no rows with each list of values, in few round trips.
+   *
+   * @return how many rows each has changed; null if it has done nothing, because the statement is
+   *     of another kind
+   */
+  public long @Nullable [] executeTogether(String sql, List<List<SqlParameter>> values)
+      throws SQLException {
+    if (!PostgresTransaction.isPlainChange(sql)) {
+      return null;
+    }
+    long[] counts = new long[values.size()];
+    for (int from = 0, to; from < values.size(); from = to) {
+      long bytes = 0;
+      for (to = from;
+          to < values.size()
+              && (to == from || bytes + bytesOf(sql, values.get(to)) <= UNREAD_BYTES_MAX);
+          to++) {
+        bytes += bytesOf(sql, values.get(to));
+      }
+      try {
+        System.arraycopy(
+            connection.executeBatch(sql, values.subList(from, to)), 0, counts, from, to - from);
+      } catch (BatchUpdateException e) {
+        throw Objects.requireNonNullElse(e.getNextException(), e);
+      }
+    }
+    if (Arrays.stream(counts).anyMatch(count -> count < 0)) {
+      throw new SQLException(
+          "the address of the database makes its driver rewrite batches", "0A000");
+    }
+    return counts;
+  }
+
+  private static long bytesOf(String sql, List<SqlParameter> values) {
+    return sql.length()
+        + RowBatches.bytesOf(values.stream().map(SqlParameter::valueOrNull).toArray());
+  }
+
+  /**
+   * Executes the next statement without a transaction around it, and without {@link #enter}. It
+   * must only read.
+   */
+  public void skipTransaction() throws SQLException {
+    connection.jdbc().setAutoCommit(true);
   }
 
   /** Checks the deferred constraints now. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.cli.fixtures.OutsideProgram;
 import dev.lockstep.sql.server.engine.Engine;
+import dev.lockstep.sql.server.engine.PostgresEngine;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import dev.lockstep.sql.testkit.LocalSqlCluster;
 import dev.lockstep.sql.wire.WireServer;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * A front on a group of PostgreSQL replicas whose OIDs differ, and a plain server to compare with.
@@ -68,6 +70,8 @@ final class Front implements AutoCloseable {
   final Map<Integer, String> databases = new ConcurrentHashMap<>();
 
   private final Path folder;
+  private final String options;
+  private final List<PostgresServer> unowned = new CopyOnWriteArrayList<>();
   private final WireServer server;
   private PostgresServer plainServer;
   private Server plain;
@@ -77,6 +81,13 @@ final class Front implements AutoCloseable {
   }
 
   Front(Path folder, LocalSqlCluster.Builder group) throws IOException, SQLException {
+    this(folder, group, "");
+  }
+
+  /** The options follow the address of each replica's database. */
+  Front(Path folder, LocalSqlCluster.Builder group, String options)
+      throws IOException, SQLException {
+    this.options = options;
     assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
     this.folder = folder;
     cluster = group.engine(this::engine).start();
@@ -96,7 +107,11 @@ final class Front implements AutoCloseable {
             .execute("CREATE TABLE uses_oids (); DROP TABLE uses_oids;".repeat(1 + 7 * replica));
       }
       databases.put(replica, started.address());
-      return started.engine();
+      if (options.isEmpty()) {
+        return started.engine();
+      }
+      unowned.add(started);
+      return new PostgresEngine(started.address() + options, null, null);
     } catch (IOException | SQLException e) {
       throw new IllegalStateException(e);
     }
@@ -156,6 +171,7 @@ final class Front implements AutoCloseable {
   public void close() {
     server.close();
     cluster.close();
+    unowned.forEach(PostgresServer::close);
     if (plainServer != null) {
       plainServer.close();
     }

@@ -1,0 +1,122 @@
+package dev.lockstep.sql.tests.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.sql.client.SqlSession;
+import dev.lockstep.sql.message.SqlStatement;
+import dev.lockstep.sql.testkit.LocalSqlCluster;
+import dev.lockstep.testsupport.Await;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What usual transactions cost the four engines of a group together. */
+@Timeout(120)
+@Tag("integration")
+class RoundTripsTest {
+  @TempDir static Path folder;
+  private static Front group;
+
+  private record Cost(int roundTrips, int statements) {}
+
+  private interface Work {
+    void run() throws SQLException;
+  }
+
+  @BeforeAll
+  static void start() throws Exception {
+    group = new Front(folder, LocalSqlCluster.builder(), EngineTraffic.OPTIONS);
+    try (Connection connection = group.front.connect()) {
+      connection
+          .createStatement()
+          .execute(
+              "CREATE TABLE item (id serial PRIMARY KEY, n int); INSERT INTO item (n) SELECT 0 FROM generate_series(1, 20)");
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    if (group != null) {
+      group.close();
+    }
+  }
+
+  /**
+   * The usual one of several runs, because first runs and a busy machine cause more, and a late
+   * replica less.
+   */
+  private static Cost cost(Work work) throws SQLException {
+    List<Cost> costs = new ArrayList<>();
+    for (int i = 0; i < 9; i++) {
+      EngineTraffic.ROUND_TRIPS.set(0);
+      EngineTraffic.STATEMENTS.set(0);
+      work.run();
+      Await.until(
+          "all replicas are done",
+          () ->
+              IntStream.range(0, 4)
+                      .mapToLong(id -> group.cluster.replica(id).commandsDone())
+                      .distinct()
+                      .count()
+                  == 1);
+      costs.add(new Cost(EngineTraffic.ROUND_TRIPS.get(), EngineTraffic.STATEMENTS.get()));
+    }
+    return costs.stream()
+        .max(Comparator.comparingInt(each -> Collections.frequency(costs, each)))
+        .orElseThrow();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          UTC           | SELECT n FROM item WHERE id = 1    | 2  | 2
+          Europe/Berlin | SELECT n FROM item WHERE id = 1    | 6  | 8
+          UTC           | INSERT INTO item (n) VALUES (1)    | 10 | 18
+          Europe/Berlin | INSERT INTO item (n) VALUES (1)    | 10 | 18
+          """)
+  void aStatementThroughTheFront(String zone, String sql, int roundTrips, int statements)
+      throws SQLException {
+    try (Connection connection = group.front.connect();
+        Statement statement = connection.createStatement()) {
+      statement.execute("SET TIME ZONE '" + zone + "'");
+      assertThat(cost(() -> statement.execute(sql))).isEqualTo(new Cost(roundTrips, statements));
+    }
+  }
+
+  @Test
+  void aTransactionWithAReadTwoWritesAndABatch() throws SQLException {
+    try (SqlSession session = group.cluster.client().openSession()) {
+      session.setAutoCommit(false);
+      String update = "UPDATE item SET n = n + 1 WHERE id = ?";
+      assertThat(
+              cost(
+                  () -> {
+                    session.execute(SqlStatement.of(update, 1));
+                    session.execute(SqlStatement.of("SELECT n FROM item WHERE id = ?", 1));
+                    session.execute(SqlStatement.of(update, 2));
+                    session.executeBatch(
+                        IntStream.range(3, 13)
+                            .mapToObj(id -> SqlStatement.of(update, id))
+                            .toList());
+                    session.commit();
+                  }))
+          .isEqualTo(new Cost(24, 106));
+    }
+  }
+}
