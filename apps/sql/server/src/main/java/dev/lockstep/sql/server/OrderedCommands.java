@@ -262,8 +262,8 @@ final class OrderedCommands {
   }
 
   private SqlReply upgrade(int version, Consumer<SchemaChanges> change) {
-    speculation.workspaces().endAll();
     transactions().endAll();
+    speculation.abandonSpared();
     change.accept(new SchemaChanges(database, state));
     bases.begin(state);
     LOG.info(
@@ -336,6 +336,9 @@ final class OrderedCommands {
     }
     state.version4OrNull.grant = new Version4State.Grant(holder, circumstances);
     state.version4OrNull.interruptions.returnDrawn(holder, database.sequences());
+    if (database.has(Ability.COMMITTEE)) {
+      speculation.spareReads();
+    }
     transactions().endAll();
     bases.begin(state);
     lease = new SchemaLease(database, state);
@@ -398,6 +401,7 @@ final class OrderedCommands {
     transactions().endOpen();
     lease = null;
     SqlReply reply = ending.end(action, now);
+    speculation.resumeReads();
     if (database.has(Ability.COMMITTEE)) {
       // Its statements may have been endorsed under definitions that are undone now.
       database.history().add(Set.of(), ++state.version, Endorsement.NO_TENURE);
@@ -410,8 +414,8 @@ final class OrderedCommands {
 
   /** Ends all transactions in this replica's engine. */
   void drop() {
-    speculation.workspaces().endAll();
     transactions().endOpen();
+    speculation.abandonSpared();
     verification.fingerprints().forget();
     if (lease != null) {
       lease.drop();

@@ -6,8 +6,10 @@ import dev.lockstep.sql.message.SqlVoucher;
 import dev.lockstep.sql.message.StepResult;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -60,6 +62,10 @@ final class Speculation implements AutoCloseable {
   private final ExecutorService threads;
   private final ScheduledExecutorService timer;
   private final Map<TransactionKey, SpeculativeTransaction> begun = new HashMap<>();
+
+  /** Transactions that only read and are older than the lease. Their steps wait for its end. */
+  private final Set<SpeculativeTransaction> spared = new HashSet<>();
+
   private final EarlySteps early;
   private final SpeculationBudget budget;
   private final MemoryGuard memory = new MemoryGuard();
@@ -207,7 +213,11 @@ final class Speculation implements AutoCloseable {
 
   /** Has a thread do what can be done. */
   private void wake(SpeculativeTransaction transaction) {
-    if (verified && !paused && !closed && transaction.startRunning()) {
+    if (verified
+        && !paused
+        && !closed
+        && !spared.contains(transaction)
+        && transaction.startRunning()) {
       threads.execute(() -> run(transaction));
     }
   }
@@ -216,7 +226,8 @@ final class Speculation implements AutoCloseable {
     while (true) {
       SpeculativeTransaction.Task task;
       synchronized (this) {
-        task = paused || closed ? null : transaction.nextTaskOrNull();
+        task =
+            paused || closed || spared.contains(transaction) ? null : transaction.nextTaskOrNull();
         if (task == null) {
           transaction.stopRunning();
           notifyAll();
@@ -477,13 +488,40 @@ final class Speculation implements AutoCloseable {
     }
   }
 
-  /** All transactions are over, but for the snapshots that {@link Workspaces#makeWay} spares. */
+  /**
+   * A lease begins. Those that only read keep their snapshots, unless a step of theirs goes on for
+   * long.
+   */
+  synchronized void spareReads() {
+    spared.addAll(reads());
+    long until = System.nanoTime() + GRACE_NANOS;
+    List.copyOf(spared).stream()
+        .filter(each -> !endsWithin(each, false, until - System.nanoTime()))
+        .forEach(spared::remove);
+  }
+
+  /** The lease is over. */
+  synchronized void resumeReads() {
+    spared.clear();
+    begun.values().forEach(this::wake);
+  }
+
+  /** All transactions are over, also those that a lease has spared. */
+  void abandonSpared() {
+    synchronized (this) {
+      spared.clear();
+    }
+    workspaces.endAll();
+    abandonAll();
+  }
+
+  /** All transactions are over, but for the snapshots that a lease spares. */
   void abandonAll() {
     workspaces.makeWay();
     List<SpeculativeTransaction> all;
     synchronized (this) {
-      all = List.copyOf(begun.values());
-      begun.clear();
+      all = begun.values().stream().filter(each -> !spared.contains(each)).toList();
+      begun.values().retainAll(spared);
       all.forEach(SpeculativeTransaction::markDead);
       if (verified && !closed) {
         all.forEach(each -> early.rollBack(each.key()));
@@ -511,7 +549,7 @@ final class Speculation implements AutoCloseable {
       closed = true;
       early.clear();
     }
-    abandonAll();
+    abandonSpared();
     workspaces.close();
     threads.shutdown();
     timer.shutdown();

@@ -356,10 +356,10 @@ final class Transactions {
   private SqlReply define(
       SchemaChanges changes, SchemaChanges.Prepared definition, Set<String> tables, long now) {
     boolean isAlone = state.grantOrNull() == null;
-    speculation.workspaces().endAll();
     if (isAlone) {
       endAll();
     }
+    speculation.abandonSpared();
     SqlReply reply = new SqlReply.Result(Immediate.NOTHING_DONE);
     try {
       definition.make();
@@ -415,7 +415,7 @@ final class Transactions {
     return state.version4OrNull.interruptions.take(key, present);
   }
 
-  /** Ends those of clients, but for the snapshots that {@link Workspaces#makeWay} spares. */
+  /** Ends those of clients, but for the snapshots that a lease spares. */
   void endOpen() {
     open.abandonAll();
     speculation.abandonAll();

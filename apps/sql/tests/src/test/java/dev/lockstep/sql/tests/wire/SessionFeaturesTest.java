@@ -292,7 +292,12 @@ class SessionFeaturesTest {
   void aStatementThatNeedsTheLeaseWaitsForTheWritersOfItsTableAndSparesSnapshots()
       throws Exception {
     run(one, "CREATE TABLE scan (id int PRIMARY KEY, body text); INSERT INTO scan VALUES (0, '')");
-    try (Connection reader = group.front.connect()) {
+    try (Connection reader = group.front.connect();
+        SqlSession export = group.cluster.client().openSession()) {
+      SqlStatement count = SqlStatement.of("SELECT count(*) FROM scan");
+      export.setReadOnly(true);
+      export.setAutoCommit(false);
+      export.execute(count);
       run(reader, "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SELECT count(*) FROM scan");
       run(one, "BEGIN; UPDATE scan SET body = 'edited'");
       String large =
@@ -302,6 +307,7 @@ class SessionFeaturesTest {
       run(one, "COMMIT");
       run(other, large);
       assertThat(Front.value(reader, "SELECT count(*) FROM scan")).isEqualTo("1");
+      assertThat(export.execute(count).rowsOrNull().rows().get(0)).containsExactly(1L);
     }
     assertThat(group.value("SELECT sum(length(body)) FROM scan")).isEqualTo("26000006");
     run(one, "DROP TABLE scan");
