@@ -130,7 +130,7 @@ final class Commit {
               .map(database.workspaces()::root)
               .collect(Collectors.toCollection(HashSet::new));
       transaction.locks().forEach(lock -> tables.add(lock.table()));
-      speculation.workspaces().overlaps().open(tables);
+      speculation.workspaces().host().overlaps().open(tables);
     }
     TransactionRun run = transaction.continuedOrNull(claims);
     if (run == null && rehearses) {

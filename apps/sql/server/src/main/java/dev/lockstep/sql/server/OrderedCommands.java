@@ -155,7 +155,7 @@ final class OrderedCommands {
               || command instanceof SqlCommand.ExecuteNow
               || command instanceof Lease;
       if (changes) {
-        speculation.workspaces().expect(state.version + 1);
+        speculation.workspaces().host().expect(state.version + 1);
       }
       boolean remembered = changes && !replaying && speculation.isVerified();
       Long expected = remembered ? outcomes.begin(name) : null;

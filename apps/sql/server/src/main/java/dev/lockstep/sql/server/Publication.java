@@ -115,7 +115,7 @@ final class Publication {
     if (!(isSafe && commits(workspace, version))) {
       Set<String> used = new HashSet<>();
       effects.forEach(effect -> used.addAll(effect.usedTables()));
-      speculation.workspaces().overlaps().open(used);
+      speculation.workspaces().host().overlaps().open(used);
       if (workspace != null) {
         workspace.end();
       }
@@ -151,7 +151,7 @@ final class Publication {
       return false;
     }
     try {
-      speculation.workspaces().announce(version);
+      speculation.workspaces().host().announce(version);
       workspace.commit();
       return true;
     } catch (SQLException e) {

@@ -38,8 +38,7 @@ final class SingleQuery {
    * @param version that the replica has now
    */
   static @Nullable Reply run(
-      Database database, WorkspaceStatement.Host host, WorkspaceTask task, long version)
-      throws SQLException {
+      Database database, WorkspaceHost host, WorkspaceTask task, long version) throws SQLException {
     Request request = task.request;
     Call call = ((Run) request.work()).call();
     try {

@@ -32,7 +32,7 @@ final class SqlEndpoint implements ClientListener.Handler {
   private final Verification verification;
   private final UnaryOperator<SessionMessage.Answer> answersPass;
   private final Map<UUID, Set<ClientConnection>> connections = new ConcurrentHashMap<>();
-  private final Map<ClientConnection, Workspaces.Owner> owners = new ConcurrentHashMap<>();
+  private final Map<ClientConnection, WorkspaceOwner> owners = new ConcurrentHashMap<>();
   private final LongAdder badMessages = new LongAdder();
 
   /**
@@ -137,7 +137,7 @@ final class SqlEndpoint implements ClientListener.Handler {
 
   private void onMessage(ClientConnection connection, CommitteeMessage message, int bytes) {
     Workspaces workspaces = speculation.workspaces();
-    Workspaces.Owner owner = owners.computeIfAbsent(connection, any -> new Workspaces.Owner());
+    WorkspaceOwner owner = owners.computeIfAbsent(connection, any -> new WorkspaceOwner());
     owner.heard();
     if (message instanceof CommitteeMessage.Request request) {
       workspaces.request(
@@ -207,7 +207,7 @@ final class SqlEndpoint implements ClientListener.Handler {
 
   @Override
   public void onDisconnected(ClientConnection connection) {
-    Optional.ofNullable(owners.remove(connection)).ifPresent(Workspaces.Owner::closed);
+    Optional.ofNullable(owners.remove(connection)).ifPresent(WorkspaceOwner::closed);
     speculation.database().notifications().forget(connection);
     UUID client = uuid(connection.client());
     Set<ClientConnection> left =

@@ -42,7 +42,7 @@ final class WorkspaceRequest {
 
   private final Database database;
   private final Verification verification;
-  private final Workspaces all;
+  private final WorkspaceHost host;
   private final UUID client;
   private final Workspace workspace;
   private final WorkspaceTask task;
@@ -51,13 +51,13 @@ final class WorkspaceRequest {
   WorkspaceRequest(
       Database database,
       Verification verification,
-      Workspaces all,
+      WorkspaceHost host,
       UUID client,
       Workspace workspace,
       WorkspaceTask task) {
     this.database = database;
     this.verification = verification;
-    this.all = all;
+    this.host = host;
     this.client = client;
     this.workspace = workspace;
     this.task = task;
@@ -76,13 +76,13 @@ final class WorkspaceRequest {
             || (request.work() instanceof Rewind rewind && rewind.mayCommit())
             || (request.work() instanceof End end && end.mayCommit());
     if (mayCommit && workspace.hasTenure() && workspace.count() > request.from().count()) {
-      all.endTenure();
+      host.endTenure();
     }
     if (request.work() instanceof End) {
       workspace.end();
       return Reply.of(request, State.DONE);
     } else if (task.isQuery()) {
-      return SingleQuery.run(database, all, task, version);
+      return SingleQuery.run(database, host, task, version);
     } else if (header.snapshot() != workspace.snapshot()) {
       return Reply.of(request, State.GONE);
     } else if (!workspace.moveTo(request.from())) {
@@ -100,7 +100,7 @@ final class WorkspaceRequest {
       if (request.header().isAlone() && !request.header().isPinned()) {
         workspace.undoAll(); // with the snapshot of an earlier run
       }
-      Reply reply = new WorkspaceStatement(database, all, workspace, task, version).run();
+      Reply reply = new WorkspaceStatement(database, host, workspace, task, version).run();
       if (reply == null
           || run.turn() != Turn.CONFIRM
           || runs == SKIPPING_RUNS_MAX
@@ -117,7 +117,7 @@ final class WorkspaceRequest {
     if (reply == null || !(reply.result() instanceof StepResult.Wrote)) {
       return reply;
     }
-    long tenure = workspace.hasTenure() ? all.tenure() : Endorsement.NO_TENURE;
+    long tenure = workspace.hasTenure() ? host.tenure() : Endorsement.NO_TENURE;
     return new Reply(
         reply.state(),
         reply.answer(),

@@ -46,25 +46,8 @@ final class WorkspaceStatement {
 
   private static final long SEQUENCE_POLL_MILLIS = 20;
 
-  /** What it needs of the replica beside its database. */
-  interface Host {
-    /** How many commits it has, with one whose verdict is known and that may be visible already. */
-    long version();
-
-    Overlaps overlaps();
-
-    /** Like {@link #version}, but it also counts a commit that is under way. */
-    long versionAtMost();
-
-    /**
-     * The sequences that were drawn from within the schema lease, where only one session can have
-     * done that.
-     */
-    Drawn drawnInLease();
-  }
-
   private final Database database;
-  private final Host host;
+  private final WorkspaceHost host;
   private final Workspace workspace;
   private final WorkspaceTask task;
   private final Header header;
@@ -86,7 +69,11 @@ final class WorkspaceStatement {
    * @param version that the replica has now, or at which the run is pinned
    */
   WorkspaceStatement(
-      Database database, Host host, Workspace workspace, WorkspaceTask task, long version) {
+      Database database,
+      WorkspaceHost host,
+      Workspace workspace,
+      WorkspaceTask task,
+      long version) {
     this.database = database;
     this.host = host;
     this.workspace = workspace;

@@ -17,7 +17,6 @@ import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.Standing;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.engine.Engine;
-import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -48,9 +47,9 @@ import org.slf4j.LoggerFactory;
  * this object's monitor, but for the workspace of a running request.
  */
 @NullMarked
-final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
+final class Workspaces implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Workspaces.class);
-  private static final SecureRandom TENURES = new SecureRandom();
+
   private static final int OVER_MAX = 4096;
   private static final long TICK_MILLIS = 20;
 
@@ -67,37 +66,16 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
   private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /**
-   * A transaction outlives its connection briefly, because this replica may not have executed its
-   * commit yet.
-   */
-  private static final long CLOSED_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-  private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-  /**
    * Of a snapshot that no request has asked for. Replicas outside the committee keep it in case
    * they are needed.
    */
   private static final long UNUSED_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-  /** A client's connection. */
-  static final class Owner {
-    private volatile long expiryNanos;
-
-    void heard() {
-      expiryNanos = System.nanoTime() + SILENT_NANOS;
-    }
-
-    void closed() {
-      expiryNanos = System.nanoTime() + CLOSED_NANOS;
-    }
-  }
-
   private final class Slot {
     private final TransactionKey key;
     private final Workspace workspace = new Workspace(database.workspaces());
     private final long madeNanos = System.nanoTime();
-    private @Nullable Owner owner;
+    private @Nullable WorkspaceOwner owner;
     private @Nullable WorkspaceTask task;
     private @Nullable WorkspaceTask running;
     private boolean hasThread;
@@ -129,15 +107,12 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
   private final Consumer<DatabaseBroken> onBroken;
   private final ExecutorService threads;
   private final ScheduledExecutorService timer;
-  private final Overlaps overlaps = new Overlaps();
+  private final WorkspaceHost host = new WorkspaceHost();
   private final Map<TransactionKey, Slot> slots = new LinkedHashMap<>();
   private final Set<TransactionKey> over = new LinkedHashSet<>();
 
   private volatile @Nullable Standing standing;
-  private volatile long announced;
-  private volatile long expected;
-  private volatile long tenure = newTenure();
-  private volatile Drawn drawnInLease = Drawn.NONE;
+
   private boolean isLeased;
   private boolean hasDisplaced;
   private long returnUntilNanos = System.nanoTime();
@@ -171,37 +146,8 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
             FewThreads.daemons(() -> "lockstep-" + self + "-sql-locks"));
   }
 
-  private static long newTenure() {
-    return TENURES.nextLong() | 1;
-  }
-
-  long tenure() {
-    return tenure;
-  }
-
-  /** Before locks are freed whose transaction may still be committed. */
-  void endTenure() {
-    tenure = newTenure();
-  }
-
-  @Override
-  public long version() {
-    return announced;
-  }
-
-  @Override
-  public long versionAtMost() {
-    return expected;
-  }
-
-  @Override
-  public Overlaps overlaps() {
-    return overlaps;
-  }
-
-  @Override
-  public Drawn drawnInLease() {
-    return drawnInLease;
+  WorkspaceHost host() {
+    return host;
   }
 
   /** Null while this replica has nothing to say. */
@@ -218,7 +164,7 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
   }
 
   /** Takes a client's request. Any thread. */
-  void request(UUID client, Owner owner, WorkspaceTask task) {
+  void request(UUID client, WorkspaceOwner owner, WorkspaceTask task) {
     Reply refusal =
         take(new TransactionKey(client, task.request.header().transaction()), owner, task);
     if (refusal != null) {
@@ -226,7 +172,8 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
     }
   }
 
-  private synchronized @Nullable Reply take(TransactionKey key, Owner owner, WorkspaceTask task) {
+  private synchronized @Nullable Reply take(
+      TransactionKey key, WorkspaceOwner owner, WorkspaceTask task) {
     Request request = task.request;
     boolean ends = request.work() instanceof End;
     Slot slot = slots.get(key);
@@ -376,7 +323,7 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
     while (task.equals(slot.task)) {
       Standing now = standing();
       boolean waits =
-          isHeld || overlaps.isOpen() || slot.pauses > 0 || awaitsDisplaced(slot, request);
+          isHeld || host.overlaps().isOpen() || slot.pauses > 0 || awaitsDisplaced(slot, request);
       if (request.work() instanceof End && !isHeld) {
         return null;
       } else if (!waits && now != null) {
@@ -433,7 +380,7 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
     try {
       WorkspaceRequest request =
           new WorkspaceRequest(
-              database, verification, this, slot.key.client(), slot.workspace, task);
+              database, verification, host, slot.key.client(), slot.workspace, task);
       Reply reply = request.carryOut(version);
       List<Slot> waiting =
           reply != null
@@ -499,7 +446,7 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
   /** Frees the locks of a transaction that has not asked for that. */
   private void undo(Slot slot) {
     if (slot.workspace.hasTenure()) {
-      endTenure();
+      host.endTenure();
     }
     slot.workspace.undoAll();
   }
@@ -517,7 +464,7 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
     List<WorkspaceTask> running = new ArrayList<>();
     synchronized (this) {
       for (Slot slot : List.copyOf(slots.values())) {
-        if (now - (slot.owner == null ? slot.madeNanos + UNUSED_NANOS : slot.owner.expiryNanos)
+        if (now - (slot.owner == null ? slot.madeNanos + UNUSED_NANOS : slot.owner.expiryNanos())
             > 0) {
           expire(slot);
         }
@@ -588,12 +535,12 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
    */
   synchronized void resume(@Nullable Standing now, @Nullable SchemaLease lease) {
     standing = now;
-    announced = now == null ? 0 : now.version();
-    expected = announced;
+
     isLeased = lease != null;
-    drawnInLease = lease == null || now == null ? Drawn.NONE : lease.drawn();
+
     isHeld = false;
-    overlaps.close();
+    host.settle(
+        now == null ? 0 : now.version(), lease == null || now == null ? Drawn.NONE : lease.drawn());
     if (hasDisplaced && !isLeased) {
       hasDisplaced = false;
       returnUntilNanos = System.nanoTime() + RETURN_NANOS;
@@ -604,16 +551,6 @@ final class Workspaces implements WorkspaceStatement.Host, AutoCloseable {
                   Objects.requireNonNull(slot.replies).accept(Reply.displaced(slot.key.number())));
     }
     notifyAll();
-  }
-
-  /** A command begins that may commit something. */
-  void expect(long version) {
-    expected = version;
-  }
-
-  /** A commit is about to become visible. */
-  void announce(long version) {
-    announced = version;
   }
 
   synchronized void setVerified(boolean verified) {

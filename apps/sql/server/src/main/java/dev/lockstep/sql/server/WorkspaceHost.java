@@ -1,0 +1,74 @@
+package dev.lockstep.sql.server;
+
+import dev.lockstep.sql.message.Drawn;
+import java.security.SecureRandom;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What the statements in all workspaces know of their replica beside its database. Safe for any
+ * number of threads.
+ */
+@NullMarked
+final class WorkspaceHost {
+  private static final SecureRandom TENURES = new SecureRandom();
+
+  private final Overlaps overlaps = new Overlaps();
+  private volatile long announced;
+  private volatile long expected;
+  private volatile long tenure = newTenure();
+  private volatile Drawn drawnInLease = Drawn.NONE;
+
+  private static long newTenure() {
+    return TENURES.nextLong() | 1;
+  }
+
+  /** See {@link Endorsement#tenure}. */
+  long tenure() {
+    return tenure;
+  }
+
+  /** Before locks are freed whose transaction may still be committed. */
+  void endTenure() {
+    tenure = newTenure();
+  }
+
+  /** How many commits it has, with one whose verdict is known and that may be visible already. */
+  long version() {
+    return announced;
+  }
+
+  /** The same with any commit that is under way. */
+  long versionAtMost() {
+    return expected;
+  }
+
+  Overlaps overlaps() {
+    return overlaps;
+  }
+
+  /**
+   * The sequences that were drawn from within the schema lease, where only one session can have
+   * done that.
+   */
+  Drawn drawnInLease() {
+    return drawnInLease;
+  }
+
+  /** A command begins that may lead to this version. */
+  void expect(long version) {
+    expected = version;
+  }
+
+  /** Its commit is about to become visible. */
+  void announce(long version) {
+    announced = version;
+  }
+
+  /** A command is over. */
+  void settle(long version, Drawn drawn) {
+    announced = version;
+    expected = version;
+    drawnInLease = drawn;
+    overlaps.close();
+  }
+}
