@@ -2,8 +2,13 @@ package dev.lockstep.sql.tests.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.sql.client.SqlClient;
+import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
+import dev.lockstep.sql.message.SessionMessage;
+import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
+import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.testkit.LocalSqlCluster;
 import dev.lockstep.testsupport.Await;
 import java.nio.file.Path;
@@ -14,6 +19,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,7 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What usual transactions cost the four engines of a group together. */
+/**
+ * What usual transactions cost the four engines of a group together, and that a query saves only
+ * where it may.
+ */
 @Timeout(120)
 @Tag("integration")
 class RoundTripsTest {
@@ -96,6 +106,42 @@ class RoundTripsTest {
         Statement statement = connection.createStatement()) {
       statement.execute("SET TIME ZONE '" + zone + "'");
       assertThat(cost(() -> statement.execute(sql))).isEqualTo(new Cost(roundTrips, statements));
+    }
+  }
+
+  /**
+   * The answers stand for those of a liar, of members that lag, and of members that are ahead of
+   * the others.
+   */
+  @ParameterizedTest
+  @CsvSource({"1, 0, 0", "2, -1, 0", "2, 0, 1"})
+  void aQueryTakesNoShortCutToAResultThatIsNotCurrent(int members, int behind, int beyond)
+      throws SQLException {
+    SqlStatement query = SqlStatement.of("SELECT id FROM item WHERE id = 1");
+    AtomicInteger changed = new AtomicInteger();
+    try (SqlClient client = group.cluster.newClient(SqlClientSettings.defaults());
+        SqlSession session = client.openSession()) {
+      SqlResult other = session.execute(SqlStatement.of("SELECT id FROM item WHERE id = 2"));
+      for (int id = 0; id < members; id++) {
+        group.cluster.lie(
+            id,
+            answer -> {
+              if (answer.attempt() == 0 || !(answer.result() instanceof StepResult.Done done)) {
+                return answer;
+              }
+              changed.incrementAndGet();
+              return new SessionMessage.Answer(
+                  answer.transaction(),
+                  answer.attempt(),
+                  beyond,
+                  answer.version() + behind,
+                  new StepResult.Done(other, done.ordering()));
+            });
+      }
+      assertThat(session.execute(query).rowsOrNull().rows().get(0)).containsExactly(1);
+      assertThat(changed).hasPositiveValue();
+    } finally {
+      IntStream.range(0, members).forEach(id -> group.cluster.lie(id, UnaryOperator.identity()));
     }
   }
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.message.ExportRequest;
+import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.testkit.LocalSqlCluster;
 import java.nio.file.Path;
+import java.sql.BatchUpdateException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -332,6 +334,39 @@ class SessionFeaturesTest {
     run(other, "CREATE TABLE between_writers ()");
     run(one, NEXT.formatted(90) + "; COMMIT");
     assertThat(group.value("SELECT n FROM counter WHERE id = 90")).isEqualTo("3");
+  }
+
+  @Test
+  void aValueLargerThanACommandIsRestoredAndCommitted() throws Exception {
+    run(one, "CREATE TABLE photo (content bytea)");
+    try (SqlSession session = group.cluster.client().openSession()) {
+      session.setAutoCommit(false);
+      session.setIsolation(Isolation.READ_COMMITTED);
+      session.execute(
+          SqlStatement.of(
+              "INSERT INTO photo VALUES (convert_to(left(?, 2200000), 'UTF8'))",
+              "x".repeat(4_500_000)));
+      run(one, "CREATE TABLE album ()");
+      session.execute(SqlStatement.of("INSERT INTO photo VALUES ('y')"));
+      session.commit();
+    }
+    assertThat(group.value("SELECT sum(length(content)) FROM photo")).isEqualTo("2200001");
+  }
+
+  @Test
+  void aBatchNamesTheStatementThatFails() throws Exception {
+    try (SqlSession session = group.cluster.client().openSession()) {
+      List<SqlStatement> inserts =
+          Stream.of(101, 102, 1, 103)
+              .map(id -> SqlStatement.of("INSERT INTO counter VALUES (?, 0)", id))
+              .toList();
+      assertThatThrownBy(() -> session.executeBatch(inserts))
+          .isInstanceOfSatisfying(
+              BatchUpdateException.class,
+              e -> assertThat(e.getUpdateCounts()).containsExactly(1, 1))
+          .extracting("SQLState")
+          .isEqualTo("23505");
+    }
   }
 
   @Test
