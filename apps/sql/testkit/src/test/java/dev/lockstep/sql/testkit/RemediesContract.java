@@ -118,7 +118,9 @@ abstract class RemediesContract extends SharedDatabase {
     }
     String change =
         "merge into copy c using item i on c.id = i.id and %s when matched then update set n = 1";
-    fails("54000", () -> run(change.formatted("true")));
+    if (!session.client().has(Ability.COMMITTEE)) {
+      fails("54000", () -> run(change.formatted("true")));
+    }
     run(change.formatted("i.id = 1"), change.formatted("i.id = 2"), change.formatted("i.id = 3"));
     assertThat(rows("select sum(n) from copy")).isEqualTo("3");
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.sql.client.OrderedWrites;
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
@@ -188,7 +189,12 @@ abstract class RulesContract extends SharedDatabase {
         "update wide set t = repeat('x', 900000) where id in (select id from wide)");
 
     assertThat(rows("select sum(length(t)) from wide")).isEqualTo("5400000");
-    fails("54000", () -> run("update wide set u = u + 100"));
+    if (session.client().has(Ability.COMMITTEE)) {
+      run("update wide set u = u + 100");
+      assertThat(rows("select min(u) from wide")).isEqualTo("101");
+    } else {
+      fails("54000", () -> run("update wide set u = u + 100"));
+    }
     run("drop table wide");
   }
 
