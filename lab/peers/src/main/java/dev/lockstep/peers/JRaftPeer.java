@@ -27,6 +27,9 @@ public final class JRaftPeer implements Contestant {
 
   private Loop clients;
 
+  /** The replica that answered the last new client. Each other one costs a timeout. */
+  private int leader;
+
   /** Made by the processes of the comparison. */
   public JRaftPeer() {}
 
@@ -63,16 +66,15 @@ public final class JRaftPeer implements Contestant {
       clients = new Loop("clients", new Link.Replies());
       clients.start();
     }
-    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      for (int id = 0; id < layout.replicas(); id++) {
-        Link link = new Link(clients, number, List.of(layout.port(id, CLIENT_PORT)), 1, mostCalls);
-        try {
-          link.call(new byte[0]).get(ELECTION_MILLIS, TimeUnit.MILLISECONDS);
-          return link;
-        } catch (TimeoutException e) {
-          // Not the leader.
-          link.close();
-        }
+    for (int attempt = 0; attempt < ATTEMPTS * layout.replicas(); attempt++) {
+      Link link =
+          new Link(clients, number, List.of(layout.port(leader, CLIENT_PORT)), 1, mostCalls);
+      try {
+        link.call(new byte[0]).get(ELECTION_MILLIS, TimeUnit.MILLISECONDS);
+        return link;
+      } catch (TimeoutException e) {
+        link.close();
+        leader = (leader + 1) % layout.replicas();
       }
     }
     throw new IOException("there is no leader");

@@ -99,7 +99,8 @@ public record Plan(List<Stage> stages, int rounds, int seconds, int warmupSecond
       stages.add(new Stage(Sides.lockstepCrash(1, synced), with(loads, own)));
       for (String peer : PEERS) {
         if (wish.peers.contains(peer) && !peer.equals("floor")) {
-          stages.add(new Stage(Sides.peer(peer, synced), loads));
+          stages.add(
+              new Stage(Sides.peer(peer, synced), peer.equals("jraft") ? with(loads, own) : loads));
         }
       }
     }

@@ -11,11 +11,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BaselineTest {
   private static final Load LOAD = Load.of(0, 200, 1);
+
+  private static final Load OWN = new Load(0, 200, 1, true, 0);
 
   @TempDir Path folder;
 
@@ -111,8 +114,22 @@ class BaselineTest {
     Path readme = Files.copy(Path.of("../../README.md"), folder.resolve("README.md"));
     Results results = results(900_000, 0.10);
     results.add(0, Sides.lockstep(1, true), LOAD, figure(1234));
+    results.add(0, Sides.peer("jraft", true), OWN, figure(567));
     new Report(results).write(folder.resolve("docs"));
-    assertThat(readme).content(UTF_8).contains("200 in flight | 1,200 | - | - |");
+    assertThat(readme)
+        .content(UTF_8)
+        .contains(
+            "200 in flight on shared connections | 1,200 | - | - |",
+            "own connections | - | - | 570 |");
+  }
+
+  @Test
+  void eachSystemOfTheReadmeIsMeasuredWithOwnConnections() {
+    Plan.Wish wish =
+        new Plan.Wish(Set.of("jraft"), Set.of(0), Set.of(200), Set.of(1), Plan.Fsync.YES, false);
+    assertThat(Plan.of(wish, 1, 1, 1).stages())
+        .hasSize(3)
+        .allMatch(stage -> stage.loads().contains(OWN));
   }
 
   @Test
