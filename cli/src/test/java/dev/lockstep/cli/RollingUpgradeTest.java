@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.RunningGroup;
 import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.testkit.workload.MapWorkload;
+import dev.lockstep.testsupport.Await;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,6 +77,10 @@ class RollingUpgradeTest {
       group.up();
     }
     step("two replicas upgraded", List.of(0, 3), List.of(1, 2));
+    List<ServiceProxy> crowd = group.clients("crowd", 24);
+    withCrowd("mixed", crowd, () -> true);
+    assertThat(group.metric(1, "lockstep_contact_calls_total")).isZero();
+    assertThat(group.metric(0, "lockstep_client_bad_messages_total")).isZero();
     Commands.Output early = Commands.run(changeTooNewForTheRelease().toArray(String[]::new));
     assertThat(early.code()).isNotZero();
     // From 0.5 on, a replica names the versions of the service that it has.
@@ -100,6 +107,8 @@ class RollingUpgradeTest {
 
     group.run("roll", "--service", "map", "--timeout", "" + RunningGroup.TIMEOUT);
     step("rolled", List.of(), List.of(1, 2, 3, 4));
+    withCrowd("rolled", crowd, () -> group.metric(1, "lockstep_contact_calls_total") > 500);
+    crowd.forEach(ServiceProxy::close);
 
     group.run("view", "upgrade-rules");
     group.run(
@@ -119,6 +128,22 @@ class RollingUpgradeTest {
     assertThat(ask(ReleasedClient.VERDICT)).isEqualTo(ReleasedClient.OK);
     assertThat(load.withoutResult()).isZero();
     assertThat(load.verdict(group.clients("reader", 1).get(0))).isEmpty();
+  }
+
+  /**
+   * So many clients that the replicas of this build offer to be contacts, also to released ones.
+   */
+  private void withCrowd(String name, List<ServiceProxy> clients, Callable<Boolean> enough)
+      throws Exception {
+    try (MapWorkload crowd = new MapWorkload(name, clients).start(2_000, 200_000)) {
+      Await.more("operations of the crowd", 2_000, crowd.completions()::count);
+      Await.until("calls go through contacts", enough);
+      Await.more(
+          "operations of released clients", 20, () -> Integer.parseInt(ask(ReleasedClient.COUNT)));
+      crowd.stop();
+      assertThat(crowd.withoutResult()).isZero();
+      assertThat(crowd.verdict(clients.get(0))).isEmpty();
+    }
   }
 
   private List<String> changeTooNewForTheRelease() throws IOException {

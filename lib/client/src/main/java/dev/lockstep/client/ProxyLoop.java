@@ -4,6 +4,10 @@ import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.PushListener;
 import dev.lockstep.network.LinkHandler;
 import dev.lockstep.network.ReplicaLinks;
+import dev.lockstep.network.contact.ContactClient;
+import dev.lockstep.network.contact.ContactCodec;
+import dev.lockstep.network.contact.ContactFrame;
+import dev.lockstep.network.contact.ContactRule;
 import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.network.wire.ExceptionNotice;
 import dev.lockstep.protocol.bytes.Bytes;
@@ -33,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
@@ -45,7 +50,7 @@ import org.slf4j.LoggerFactory;
  * The thread of a proxy: owns the client core and the connections. Events are taken one by one; at
  * the end of a turn everything leaves in one piece, and only then callers hear of their results.
  */
-final class ProxyLoop implements ClientActions, LinkHandler {
+final class ProxyLoop implements ClientActions, LinkHandler, ContactClient.Host {
   private static final Logger LOG = LoggerFactory.getLogger(ProxyLoop.class);
 
   private static final QuorumRule QUORUMS = Rules.standard().quorum();
@@ -69,11 +74,15 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   private Bundler bundler;
   private ReplicaLinks links;
   private DirectCalls direct;
+  private ContactClient contacts;
 
   private final Set<Long> handles = new HashSet<>();
   private final Set<Long> lost = new HashSet<>();
   private final Set<Long> refused = new HashSet<>();
   private boolean inBundle;
+
+  /** When this turn began, in microseconds. */
+  private long now;
 
   private final Callbacks callbacks;
   private final PushDelivery pushes;
@@ -110,12 +119,23 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     pushes = new PushDelivery(callbacks);
   }
 
-  void start(Function<ClientActions, Client> core, ReplicaLinks replicaLinks, DirectCalls calls) {
+  void start(
+      Function<ClientActions, Client> core,
+      long retransmitMicros,
+      ReplicaLinks replicaLinks,
+      DirectCalls calls) {
     direct = calls;
     links = replicaLinks;
     loop.execute(
         () -> {
           client = core.apply(this);
+          contacts =
+              new ContactClient(
+                  client,
+                  this,
+                  ContactRule.STANDARD,
+                  retransmitMicros,
+                  ThreadLocalRandom.current().nextInt());
           bundler = new Bundler(client, SHARED_HANDLE, this::open);
           links.start();
           // Behind the first endpoints, which it may replace.
@@ -186,7 +206,8 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     if (!inBundle) {
       inBundle = true;
       executes(() -> guarded(this::endOfBundle));
-      client.onTime(System.nanoTime() / 1000, wallClock.millis() * 1000);
+      now = System.nanoTime() / 1000;
+      client.onTime(now, wallClock.millis() * 1000);
     }
   }
 
@@ -241,11 +262,13 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     }
     lost.clear();
     bundler.endTurn();
+    contacts.endTurn(now);
     client.endTurn();
     inBundle = false;
     links.flush();
     callbacks.runAll();
-    timer.arm(Math.min(client.nextDeadline(), bundler.nextDeadline()));
+    timer.arm(
+        Math.min(Math.min(client.nextDeadline(), bundler.nextDeadline()), contacts.nextDeadline()));
     maybeEnd();
   }
 
@@ -278,6 +301,15 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     if (ExceptionNotice.isNotice(bytes) && exceptions.onNotice(replica, bytes)) {
       return;
     }
+    ContactFrame frame = ContactCodec.decode(bytes);
+    if (frame != null) {
+      guarded(
+          () -> {
+            enter();
+            contacts.onFrame(replica, frame);
+          });
+      return;
+    }
     Message message;
     try {
       message = Codec.decode(bytes, limits);
@@ -291,9 +323,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
       guarded(
           () -> {
             enter();
-            exceptions.onMessage(replica, toClient);
-            fullDisks.onMessage(replica, toClient);
-            client.onReply(replica, toClient);
+            deliver(replica, toClient);
             if (toClient instanceof Message.Views) {
               callbacks.add(() -> group.answered(replica));
             }
@@ -301,6 +331,13 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     } else {
       badMessages.increment();
     }
+  }
+
+  @Override
+  public void deliver(int replica, Message.ToClient message) {
+    exceptions.onMessage(replica, message);
+    fullDisks.onMessage(replica, message);
+    client.onReply(replica, message);
   }
 
   @Override
@@ -314,6 +351,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     guarded(
         () -> {
           enter();
+          contacts.onConnected(replica);
           client.onReconnect(replica);
           direct.onConnected(replica);
         });
@@ -322,6 +360,11 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   @Override
   public void onDisconnected(int replica) {
     LOG.debug("lost the connection to replica {}", replica);
+    guarded(
+        () -> {
+          enter();
+          contacts.onDisconnected(replica);
+        });
     if (group.view().managers().needed() > 0) {
       look(); // perhaps it was removed, and the others know who came in its place
     }
@@ -334,6 +377,16 @@ final class ProxyLoop implements ClientActions, LinkHandler {
       encoded = Codec.encode(message);
     }
     links.send(replica, encoded);
+  }
+
+  @Override
+  public boolean sendThroughContact(Message.ClientRequest message) {
+    return contacts.send(message, now);
+  }
+
+  @Override
+  public void send(int replica, ContactFrame frame) {
+    links.send(replica, ContactCodec.encode(frame));
   }
 
   @Override

@@ -154,6 +154,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
     direct = new DirectCalls(proxyLoop, links, connectionFaults);
     proxyLoop.start(
         actions -> new Client(config, Rules.standard().quorum(), signer, verifier, actions),
+        config.timing().retransmitMicros(),
         links,
         direct);
   }

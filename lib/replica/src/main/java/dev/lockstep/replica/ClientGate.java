@@ -108,6 +108,8 @@ final class ClientGate implements ClientListener.Handler {
     Judged judged = intake.judge(connection.client(), bytes);
     if (judged instanceof Incoming incoming) {
       lane.take(incoming);
+    } else if (judged instanceof RequestIntake.ForContact carried) {
+      lane.take(() -> routes.onFrame(connection, carried.frame()));
     } else if (judged instanceof Unwanted unwanted) {
       connection.send(Codec.encode(unwanted.refusal()));
       connection.flush();

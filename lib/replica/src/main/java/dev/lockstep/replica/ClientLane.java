@@ -25,8 +25,13 @@ import java.util.function.LongSupplier;
  * requests wait, none that is over its budget, none that does not read its replies. On its loop.
  */
 final class ClientLane {
-  /** Something to send, and the frame that says which of its commands threw. */
-  record Outgoing(ClientConnection connection, Message.ToClient message, byte[] noticeOrNull) {
+  /**
+   * Something to send.
+   *
+   * @param message null if the frame goes alone
+   * @param frameOrNull goes before the message, such as the notice of which commands threw
+   */
+  record Outgoing(ClientConnection connection, Message.ToClient message, byte[] frameOrNull) {
     Outgoing(ClientConnection connection, Message.ToClient message) {
       this(connection, message, null);
     }
@@ -45,7 +50,7 @@ final class ClientLane {
       }
       Message.Reply reply =
           message instanceof LeasedReply leased ? leased.reply() : (Message.Reply) message;
-      return new Outgoing(connection, reply.asDigest(), noticeOrNull);
+      return new Outgoing(connection, reply.asDigest(), frameOrNull);
     }
   }
 
@@ -79,6 +84,8 @@ final class ClientLane {
 
   /** What was brought in this turn. */
   private List<Incoming> requests = new ArrayList<>();
+
+  private List<Runnable> errands = new ArrayList<>();
 
   /** The end of this turn is in the loop's queue. */
   private boolean scheduled;
@@ -163,6 +170,16 @@ final class ClientLane {
   /** Takes a request; it goes over at the end of the turn. */
   void take(Incoming incoming) {
     requests.add(incoming);
+    endTurnSoon();
+  }
+
+  /** The same with other work for the protocol loop, which is done before the turn's requests. */
+  void take(Runnable errand) {
+    errands.add(errand);
+    endTurnSoon();
+  }
+
+  private void endTurnSoon() {
     if (!scheduled) {
       scheduled = true;
       loop.execute(this::endOfTurn);
@@ -173,7 +190,9 @@ final class ClientLane {
     scheduled = false;
     List<Incoming> bundle = requests;
     requests = new ArrayList<>(Math.max(16, bundle.size()));
-    boolean tooMany = handover.hand(bundle);
+    List<Runnable> first = errands;
+    errands = new ArrayList<>();
+    boolean tooMany = handover.hand(first, bundle);
     if (tooMany && !paused) {
       paused = true;
       counters.clientsPaused();
@@ -227,10 +246,12 @@ final class ClientLane {
         touched.add(connection);
         last = connection;
       }
-      if (outgoing.noticeOrNull != null) {
-        connection.send(outgoing.noticeOrNull);
+      if (outgoing.frameOrNull != null) {
+        connection.send(outgoing.frameOrNull);
       }
-      connection.send(Codec.encode(outgoing.message));
+      if (outgoing.message != null) {
+        connection.send(Codec.encode(outgoing.message));
+      }
       if (outgoing.message instanceof Message.Reply reply && isForWantOfRoom(reply.outcome())) {
         penalize(connection);
       }

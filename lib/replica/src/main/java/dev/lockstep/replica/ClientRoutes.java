@@ -1,6 +1,9 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.network.ClientConnection;
+import dev.lockstep.network.contact.ContactCodec;
+import dev.lockstep.network.contact.ContactFrame;
+import dev.lockstep.network.contact.ContactServer;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.replica.ClientLane.Outgoing;
@@ -9,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * How replies find the clients: of each identity its connections, and what is to be sent at the end
@@ -16,7 +20,7 @@ import java.util.Map;
  */
 final class ClientRoutes {
   /** The way to one connection. */
-  private static final class Route {
+  private final class Route implements ContactServer.Channel {
     final ClientConnection connection;
 
     /** Null while the connection is between two loops. */
@@ -25,8 +29,28 @@ final class ClientRoutes {
     /** What it is to be sent when it has arrived. */
     final List<Outgoing> held = new ArrayList<>(0);
 
+    boolean isRemoved;
+
     Route(ClientConnection connection) {
       this.connection = connection;
+    }
+
+    @Override
+    public ClientId client() {
+      return connection.client();
+    }
+
+    @Override
+    public void send(ContactFrame frame) {
+      if (!isRemoved) {
+        add(null, ContactCodec.encode(frame));
+      }
+    }
+
+    private void add(Message.ToClient messageOrNull, byte[] frameOrNull) {
+      List<Outgoing> waiting =
+          lane == null ? held : replies.computeIfAbsent(lane, any -> new ArrayList<>(32));
+      waiting.add(new Outgoing(connection, messageOrNull, frameOrNull));
     }
   }
 
@@ -36,12 +60,21 @@ final class ClientRoutes {
   /** What this turn has for each client loop. */
   private final Map<ClientLane, List<Outgoing>> replies = new LinkedHashMap<>();
 
+  /** Runs something with the replica's contact server, within a turn. */
+  private final Consumer<Consumer<ContactServer>> contacts;
+
+  ClientRoutes(Consumer<Consumer<ContactServer>> contacts) {
+    this.contacts = contacts;
+  }
+
   /** The connection is served by this lane from now on, and gets what was held for it. */
   void add(ClientConnection connection, ClientLane lane) {
     Route route = routeOrNull(connection);
     if (route == null) {
-      route = new Route(connection);
-      routes.computeIfAbsent(connection.client(), any -> new ArrayList<>(2)).add(route);
+      Route fresh = new Route(connection);
+      routes.computeIfAbsent(connection.client(), any -> new ArrayList<>(2)).add(fresh);
+      contacts.accept(server -> server.onConnected(fresh));
+      route = fresh;
     }
     route.lane = lane;
     if (!route.held.isEmpty()) {
@@ -61,9 +94,20 @@ final class ClientRoutes {
   }
 
   void remove(ClientConnection connection) {
-    List<Route> its = routes.get(connection.client());
-    if (its != null && its.removeIf(route -> route.connection == connection) && its.isEmpty()) {
-      routes.remove(connection.client());
+    Route route = routeOrNull(connection);
+    if (route != null) {
+      route.isRemoved = true;
+      routes.computeIfPresent(
+          connection.client(), (any, its) -> its.remove(route) && its.isEmpty() ? null : its);
+      contacts.accept(server -> server.onDisconnected(route));
+    }
+  }
+
+  /** A frame for the contact server has come over the connection. */
+  void onFrame(ClientConnection connection, ContactFrame frame) {
+    Route route = routeOrNull(connection);
+    if (route != null) {
+      contacts.accept(server -> server.onFrame(route, frame));
     }
   }
 
@@ -79,11 +123,7 @@ final class ClientRoutes {
   /** To every connection of the client: which of its processes asked is for them to know. */
   void reply(ClientId client, Message.ToClient message, byte[] noticeOrNull) {
     for (Route route : routes.getOrDefault(client, List.of())) {
-      List<Outgoing> waiting =
-          route.lane == null
-              ? route.held
-              : replies.computeIfAbsent(route.lane, any -> new ArrayList<>(32));
-      waiting.add(new Outgoing(route.connection, message, noticeOrNull));
+      route.add(message, noticeOrNull);
     }
   }
 

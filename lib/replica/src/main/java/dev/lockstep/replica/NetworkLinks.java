@@ -5,6 +5,12 @@ import dev.lockstep.crypto.ClusterVerifier;
 import dev.lockstep.network.LinkHandler;
 import dev.lockstep.network.NetworkCounters;
 import dev.lockstep.network.PeerLinks;
+import dev.lockstep.network.contact.ContactCodec;
+import dev.lockstep.network.contact.ContactFrame;
+import dev.lockstep.network.contact.ContactRule;
+import dev.lockstep.network.contact.ContactServer;
+import dev.lockstep.network.contact.Demand;
+import dev.lockstep.network.contact.PassKey;
 import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.network.wire.WireVersions;
 import dev.lockstep.protocol.message.ClientId;
@@ -29,7 +35,7 @@ final class NetworkLinks implements Links {
   private final ServiceReplica.Builder given;
 
   private final ReplicaThreads threads;
-  private final ClientRoutes routes = new ClientRoutes();
+  private final ClientRoutes routes = new ClientRoutes(this::withServer);
   private final Relay relay = new Relay();
   private final PeerLinks peers;
   private final GroupContacts contacts;
@@ -39,6 +45,12 @@ final class NetworkLinks implements Links {
   private volatile @Nullable PeerLinks early;
 
   private volatile Consumer<List<Record>> keeper = records -> {};
+
+  @SuppressWarnings("NullAway.Init") // set by attach
+  private ProtocolLoop protocol;
+
+  @SuppressWarnings("NullAway.Init") // likewise
+  private ContactServer server;
 
   NetworkLinks(
       ServiceReplica.Builder given,
@@ -64,6 +76,15 @@ final class NetworkLinks implements Links {
   /** Before the replica opens its files. Until it listens, only its storage hears its peers. */
   void attach(ReplicaAssembly replica) {
     relay.handler = new RepairGate(replica);
+    protocol = replica.protocol();
+    server =
+        new ContactServer(
+            given.settings.id(),
+            replica.forContacts(given.requestVerifier != null),
+            this::send,
+            PassKey::freshSecret,
+            Demand.standard(),
+            ContactRule.STANDARD);
     if (given.keptViews != null) {
       keeper =
           new ViewsKeeper(given.settings.id(), given.cluster, given.keptViews, replica.reader())
@@ -71,11 +92,22 @@ final class NetworkLinks implements Links {
     }
   }
 
+  private void withServer(Consumer<ContactServer> event) {
+    protocol.feed(core -> event.accept(server));
+  }
+
+  /** An earlier release would count it as malformed, and only a faulty client can name one. */
+  private void send(int peer, ContactFrame frame) {
+    if (peers.speaks(peer, WireVersions.FOURTH_RULES)) {
+      peers.send(peer, ContactCodec.encode(frame));
+    }
+  }
+
   /** Listens for peers and connects to them. Returns the address. */
   InetSocketAddress listen(ReplicaAssembly replica, DirectQueryServer direct, PeerQueries asked) {
     closeEarly();
     replica.abandonFrames();
-    relay.handler = new PeerGate(replica, this, flooding, direct, asked);
+    relay.handler = new PeerGate(replica, this, flooding, direct, asked, server);
     InetSocketAddress address = peers.start().join();
     threads.protocolLoop().execute(contacts::connect);
     return address;
@@ -143,6 +175,7 @@ final class NetworkLinks implements Links {
 
   @Override
   public void broadcast(Iterable<Integer> to, Message.ReplicaMessage message) {
+    server.beforeBroadcast();
     byte[] bytes = Codec.encode(message);
     for (int peer : to) {
       peers.send(peer, bytes);
@@ -153,7 +186,7 @@ final class NetworkLinks implements Links {
   public void reply(ClientId client, Message.ToClient message, byte @Nullable [] notice) {
     if (DirectQueryServer.isPeer(client) && DirectQuery.isAnswer(message)) {
       peers.send((int) client.low(), Codec.encode(message));
-    } else {
+    } else if (!server.onReply(client, message, notice != null)) {
       routes.reply(client, message, notice);
     }
   }
@@ -165,6 +198,7 @@ final class NetworkLinks implements Links {
 
   @Override
   public void flush() {
+    server.endTurn();
     peers.flush();
     routes.flush();
   }

@@ -1,6 +1,9 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.network.LinkHandler;
+import dev.lockstep.network.contact.ContactCodec;
+import dev.lockstep.network.contact.ContactFrame;
+import dev.lockstep.network.contact.ContactServer;
 import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
@@ -11,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Decodes what arrives from other replicas, and gives it to the part that it is for: the storage,
- * the direct queries or the protocol core. On the protocol loop.
+ * the direct queries, the contact server or the protocol core. On the protocol loop.
  */
 @NullMarked
 final class PeerGate implements LinkHandler {
@@ -22,18 +25,21 @@ final class PeerGate implements LinkHandler {
   private final FloodingPeers flooding;
   private final DirectQueryServer direct;
   private final PeerQueries asked;
+  private final ContactServer contacts;
 
   PeerGate(
       ReplicaAssembly replica,
       Links links,
       FloodingPeers flooding,
       DirectQueryServer direct,
-      PeerQueries asked) {
+      PeerQueries asked,
+      ContactServer contacts) {
     this.replica = replica;
     this.links = links;
     this.flooding = flooding;
     this.direct = direct;
     this.asked = asked;
+    this.contacts = contacts;
     protocol = replica.protocol();
     limits = protocol.view().codecLimits();
   }
@@ -46,6 +52,12 @@ final class PeerGate implements LinkHandler {
     DirectQuery query = DirectQueryServer.decode(bytes);
     if (query != null && protocol.view().anyOrNull(peer) != null) {
       protocol.feed(core -> onQuery(peer, query));
+      return;
+    }
+    ContactFrame frame = ContactCodec.decode(bytes);
+    if (frame != null && ContactServer.isFromPeer(frame)) {
+      flooding.onMessage(peer);
+      protocol.feed(core -> contacts.onFrame(peer, frame));
       return;
     }
     Message message;

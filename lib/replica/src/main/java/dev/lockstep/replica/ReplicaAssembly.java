@@ -1,6 +1,7 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.api.Executable;
+import dev.lockstep.network.contact.ContactServer;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.port.Actions;
@@ -251,6 +252,15 @@ public final class ReplicaAssembly {
   /** Runs something with the core, within a turn. */
   public void feed(Consumer<Replica> event) {
     protocol.feed(event);
+  }
+
+  /**
+   * What calls through contacts need of this replica.
+   *
+   * @param hasVerifier whether the service judges requests before they are taken
+   */
+  public ContactServer.Core forContacts(boolean hasVerifier) {
+    return new ContactCore(protocol, environment, counters, hasVerifier);
   }
 
   /** A message whose client's signature is checked. */

@@ -1,10 +1,12 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.network.contact.ContactServer;
 import dev.lockstep.protocol.port.Event;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.search.Search;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -36,6 +38,8 @@ final class ReplicaCounters {
 
   final Latencies latencies = new Latencies();
 
+  private final Map<ContactServer.Event, LongAdder> contactEvents =
+      new EnumMap<>(ContactServer.Event.class);
   private final LongAdder badClientMessages = new LongAdder();
   private final LongAdder refusedRequests = new LongAdder();
   private final LongAdder refusedForSpace = new LongAdder();
@@ -53,6 +57,9 @@ final class ReplicaCounters {
   ReplicaCounters(int... ids) {
     configured = Arrays.stream(ids).boxed().collect(Collectors.toSet());
     configured.forEach(this::addPeer);
+    for (ContactServer.Event event : ContactServer.Event.values()) {
+      contactEvents.put(event, new LongAdder());
+    }
   }
 
   private static LongAdder[] perEvent() {
@@ -95,6 +102,10 @@ final class ReplicaCounters {
   void count(Event event, int peer) {
     Peer known = peers.get(peer);
     (known == null ? otherEvents : known.events)[event.ordinal()].increment();
+  }
+
+  void count(ContactServer.Event event) {
+    contactEvents.get(event).increment();
   }
 
   void badPeerMessage(int peer) {
@@ -173,6 +184,13 @@ final class ReplicaCounters {
     latencies.bindTo(registry, peers.keySet().stream().mapToInt(Integer::intValue).toArray());
     bind(otherEvents, "none", registry);
     peers.values().forEach(peer -> bind(peer, registry));
+    contactEvents.forEach(
+        (event, count) ->
+            counter("lockstep.contact.calls", count)
+                .description(
+                    "Calls that clients sent through a contact, by what became of them here")
+                .tag("event", event.name().toLowerCase(Locale.ROOT))
+                .register(registry));
     counter("lockstep.client.bad.messages", badClientMessages)
         .description("Messages of clients that cannot be decoded or are not authentic")
         .register(registry);

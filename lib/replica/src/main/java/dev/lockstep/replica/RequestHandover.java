@@ -30,13 +30,19 @@ final class RequestHandover {
     this.onRequests = onRequests;
   }
 
-  /** Hands a bundle over. Returns whether so many wait now that no more should be read. */
-  boolean hand(List<Incoming> bundle) {
-    boolean tooMany = waiting.addAndGet(bundle.size()) > WAITING_HIGH;
+  /**
+   * Hands a bundle over. Returns whether so many wait now that no more should be read.
+   *
+   * @param errands run there before the requests are taken, and count as requests
+   */
+  boolean hand(List<Runnable> errands, List<Incoming> bundle) {
+    int size = errands.size() + bundle.size();
+    boolean tooMany = waiting.addAndGet(size) > WAITING_HIGH;
     protocol.execute(
         () -> {
+          errands.forEach(Runnable::run);
           onRequests.accept(bundle);
-          waiting.addAndGet(-bundle.size());
+          waiting.addAndGet(-size);
         });
     return tooMany;
   }

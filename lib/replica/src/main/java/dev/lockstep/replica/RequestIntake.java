@@ -2,6 +2,9 @@ package dev.lockstep.replica;
 
 import dev.lockstep.api.KeyedCommand;
 import dev.lockstep.api.RequestVerifier;
+import dev.lockstep.network.contact.ContactCodec;
+import dev.lockstep.network.contact.ContactFrame;
+import dev.lockstep.network.contact.ContactServer;
 import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.CodecLimits;
@@ -41,6 +44,9 @@ final class RequestIntake {
   /** A client asks this replica alone. */
   record Direct(ClientId client, DirectQuery query) implements Judged {}
 
+  /** A client uses this replica as its contact, or recalls a call. */
+  record ForContact(ContactFrame frame) implements Judged {}
+
   /** No request, or not of whom it came from. */
   record Bad() implements Judged {}
 
@@ -79,6 +85,10 @@ final class RequestIntake {
     DirectQuery query = DirectQueryServer.decode(bytes);
     if (query != null) {
       return DirectQueryServer.isPeer(client) ? bad() : new Direct(client, query);
+    }
+    ContactFrame frame = ContactCodec.decode(bytes);
+    if (frame != null) {
+      return ContactServer.isFromClient(frame) ? new ForContact(frame) : bad();
     }
     Message message;
     try {

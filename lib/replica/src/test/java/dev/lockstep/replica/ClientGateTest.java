@@ -59,7 +59,7 @@ class ClientGateTest {
   private final TestLoop two = new TestLoop();
   private final List<Incoming> arrived = new ArrayList<>();
   private final List<RequestIntake.Asking> questions = new ArrayList<>();
-  private final ClientRoutes routes = new ClientRoutes();
+  private final ClientRoutes routes = new ClientRoutes(event -> {});
   private final ClientGate gate =
       new ClientGate(
           protocol.loop(),

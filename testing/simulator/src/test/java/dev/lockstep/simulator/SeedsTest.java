@@ -45,6 +45,11 @@ class SeedsTest {
     assertThat(run(1, 6, Restrictions.smallRuns().withLeases()).failures()).isEmpty();
   }
 
+  @Test
+  void soAreRunsWithContacts() {
+    assertThat(run(1, 6, Restrictions.smallRuns().withContacts()).failures()).isEmpty();
+  }
+
   /** The fresh seeds of the slow suites take each option alone. */
   @Test
   @Tag("slow")

@@ -121,6 +121,9 @@ final class SimCommand implements Callable<Integer> {
   @Option(names = "--leases", description = "Use crash mode with leased reads and drifting clocks.")
   private boolean leases;
 
+  @Option(names = "--contacts", description = "Send calls through contacts, some of them faulty.")
+  private boolean contacts;
+
   @Option(names = "--replicas", paramLabel = "N", description = "Number of replicas.")
   private Integer replicas;
 
@@ -227,7 +230,7 @@ final class SimCommand implements Callable<Integer> {
     try {
       return new Restrictions(
           replicas, tolerate, drawn, window, adversary, fault, small, changes, bundles, geo, store,
-          leases);
+          leases, contacts);
     } catch (IllegalArgumentException e) {
       throw bad(e.getMessage() + "; 'lockstep sim --list' names all");
     }

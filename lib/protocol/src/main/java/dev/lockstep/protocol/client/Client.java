@@ -1,6 +1,7 @@
 package dev.lockstep.protocol.client;
 
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.client.ClientActions.Ignored;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.crypto.Verifier;
@@ -16,6 +17,7 @@ import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.QuorumRule;
+import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
 import java.util.List;
 
@@ -316,6 +318,26 @@ public final class Client {
     return session == null || session.outstanding.isEmpty()
         ? -1
         : session.outstanding.lastEntry().getValue().callId;
+  }
+
+  // ---- for a host that sends through contacts
+
+  /** The quorums of {@link #view}. */
+  public QuorumSystem quorums() {
+    return sender.quorums();
+  }
+
+  /** Whether the request with this digest was sent, and still waits for replies. */
+  public boolean isUnderWay(Digest request) {
+    return sender.underWayOrNull(request) != null;
+  }
+
+  /** Sends the request with this digest to every member, if it is under way. */
+  public void sendToAll(Digest request) {
+    Pending pending = sender.underWayOrNull(request);
+    if (pending != null) {
+      sender.resendToAll(pending);
+    }
   }
 
   // ---- replicas

@@ -27,6 +27,15 @@ public interface ClientActions {
   /** Send to one replica. May be lost at a reconnect. */
   void send(int replica, Message.ClientRequest message);
 
+  /**
+   * The client's only request under way, an ordered one, is about to go to all members for the
+   * first time. Returns true if the host gets it there by itself (RULES 61). It may change its mind
+   * with {@link Client#sendToAll}.
+   */
+  default boolean sendThroughContact(Message.ClientRequest message) {
+    return false;
+  }
+
   /** Ask one replica for newer views. May be lost. */
   void fetchViews(int replica, Message.FetchViews message);
 

@@ -350,9 +350,19 @@ final class RequestSender {
       actions.send(view.members().get(pending.alone).replica(), message);
       return;
     }
+    boolean isPlain = pending.kind == Request.Kind.ORDERED && !pending.isCustom();
+    if (isPlain && !pending.resent && underWay.size() == 1 && actions.sendThroughContact(message)) {
+      return;
+    }
     for (View.Member member : view.members()) {
       actions.send(member.replica(), message);
     }
+  }
+
+  /** Sends it to all members now, and leaves its timers alone. */
+  void resendToAll(Pending pending) {
+    pending.resent = true;
+    broadcast(pending);
   }
 
   /** One replica has no room: the next retry comes later, once for each retry. */

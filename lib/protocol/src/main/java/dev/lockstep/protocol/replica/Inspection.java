@@ -85,6 +85,11 @@ public final class Inspection {
     return parts.timeouts.current();
   }
 
+  /** Whether every peer that has answered a probe is in the local network (RULES 41). */
+  public boolean areAllNear() {
+    return parts.timeouts.distances().areAllNear();
+  }
+
   /** Number of requests held on the word of a peer alone. */
   public int sponsoredRequests(int peer) {
     return parts.pool.sponsoredBy(peer);

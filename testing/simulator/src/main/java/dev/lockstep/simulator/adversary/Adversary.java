@@ -1,5 +1,6 @@
 package dev.lockstep.simulator.adversary;
 
+import dev.lockstep.network.contact.ContactFrame;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 
@@ -24,6 +25,11 @@ public interface Adversary {
   /** The core wants to answer a client. */
   default void onReply(AdversaryContext context, ClientId client, Message.ToClient message) {
     context.reply(client, message);
+  }
+
+  /** Its contact server wants to send a frame to this endpoint. */
+  default void onFrame(AdversaryContext context, int to, ContactFrame frame, FrameSink out) {
+    out.send(0, to, frame);
   }
 
   /** A message arrived; the result says whether the core gets to see it. */

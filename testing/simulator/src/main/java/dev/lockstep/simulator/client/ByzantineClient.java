@@ -1,6 +1,7 @@
 package dev.lockstep.simulator.client;
 
 import dev.lockstep.histories.KvOperation;
+import dev.lockstep.network.contact.ContactFrame;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.message.Bundle;
@@ -22,7 +23,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 
 /**
  * Hosts a client that does not keep to the protocol. It has its own identity and key only, and
@@ -55,6 +58,7 @@ public final class ByzantineClient implements SimClient, ClientContext {
   private long regencySeen;
   private int idleTicks;
   private final List<Request> opens = new ArrayList<>();
+  private final Map<Integer, ContactFrame.Offer> offers = new TreeMap<>();
   private Request opening;
   private long openingUntil;
 
@@ -88,6 +92,11 @@ public final class ByzantineClient implements SimClient, ClientContext {
     if (idleTicks++ > PATIENCE_TICKS) {
       idleTicks = 0;
       abandonSession();
+    }
+    for (int replica = 0; replica < replicas; replica++) {
+      if (!offers.containsKey(replica)) {
+        reconnected(replica);
+      }
     }
     if (session == 0) {
       if (opening == null || openingUntil < world.now()) {
@@ -287,5 +296,26 @@ public final class ByzantineClient implements SimClient, ClientContext {
   }
 
   @Override
-  public void reconnected(int replica) {}
+  public void reconnected(int replica) {
+    if (world.config().origin().contacts()) {
+      cluster.network().connect(world.clientEndpoint(place), replica);
+    }
+  }
+
+  @Override
+  public void receive(int replica, ContactFrame frame) {
+    if (frame instanceof ContactFrame.Offer offer) {
+      offers.put(replica, offer);
+    }
+  }
+
+  @Override
+  public Map<Integer, ContactFrame.Offer> offers() {
+    return Collections.unmodifiableMap(offers);
+  }
+
+  @Override
+  public void send(int replica, ContactFrame frame) {
+    cluster.network().send(world.clientEndpoint(place), replica, frame);
+  }
 }

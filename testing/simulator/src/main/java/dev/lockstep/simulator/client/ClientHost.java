@@ -1,5 +1,7 @@
 package dev.lockstep.simulator.client;
 
+import dev.lockstep.network.contact.ContactClient;
+import dev.lockstep.network.contact.ContactFrame;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.client.Bundler;
@@ -35,7 +37,7 @@ import java.util.Set;
  * One process of a correct client around the real {@link Client} core, with some sessions: one that
  * is closed, opened anew and watched, and others beside it.
  */
-final class ClientHost implements ClientActions {
+final class ClientHost implements ClientActions, ContactClient.Host {
   private static final long EPOCH = 1_000_000_000_000L;
 
   /** The handle of the first session; those of the others follow. */
@@ -54,6 +56,8 @@ final class ClientHost implements ClientActions {
   private final ClientId id;
   private final ClientNode node;
   private final Client client;
+  private final ContactClient contacts;
+  private final Set<Integer> connected = new HashSet<>();
   private final long patience;
   private final long callTimeout;
 
@@ -120,6 +124,8 @@ final class ClientHost implements ClientActions {
             world.crypto().clientSigner(id),
             world.crypto(),
             this);
+    contacts =
+        new ContactClient(client, this, world.flaw().contacts(), timing.retransmitMicros(), place);
     this.callTimeout = callTimeout;
     bundler = world.config().workload().bundles() ? new Bundler(client, FIRST, any -> {}) : null;
     Arrays.setAll(lanes, lane -> new Lane(FIRST + 1 + lane));
@@ -143,6 +149,8 @@ final class ClientHost implements ClientActions {
       bundler.endTurn();
       node.arm(bundler.nextDeadline());
     }
+    contacts.endTurn(world.now());
+    node.arm(contacts.nextDeadline());
     client.endTurn();
     node.arm(client.nextDeadline());
   }
@@ -153,6 +161,7 @@ final class ClientHost implements ClientActions {
    * @param earlier those of an earlier process, which are closed; 0 for none
    */
   void open(long[] earlier) {
+    connectToNew(client.view());
     if (world.config().workload().pushes()) {
       before();
       client.listenForPushes();
@@ -160,6 +169,22 @@ final class ClientHost implements ClientActions {
     }
     for (int handle = FIRST; handle < closes.length; handle++) {
       open(handle, earlier[handle]);
+    }
+  }
+
+  private void connectToNew(View view) {
+    for (View.Member member : view.members()) {
+      if (!connected.contains(member.replica())) {
+        connect(member.replica());
+      }
+    }
+  }
+
+  private void connect(int replica) {
+    if (world.config().origin().contacts()) {
+      connected.add(replica);
+      contacts.onConnected(replica);
+      network.connect(world.clientEndpoint(place), replica);
     }
   }
 
@@ -233,6 +258,18 @@ final class ClientHost implements ClientActions {
 
   void receive(int replica, Message.ToClient message) {
     before();
+    deliver(replica, message);
+    after();
+  }
+
+  void receive(int replica, ContactFrame frame) {
+    before();
+    contacts.onFrame(replica, frame);
+    after();
+  }
+
+  @Override
+  public void deliver(int replica, Message.ToClient message) {
     world.saw(new Sighting.Heard(id, replica, message));
     heard =
         message instanceof TentativeReply tentative
@@ -242,11 +279,11 @@ final class ClientHost implements ClientActions {
                 : message instanceof Message.Reply reply ? reply : null;
     client.onReply(replica, message);
     heard = null;
-    after();
   }
 
   void reconnected(int replica) {
     before();
+    connect(replica);
     client.onReconnect(replica);
     after();
   }
@@ -279,13 +316,28 @@ final class ClientHost implements ClientActions {
 
   @Override
   public void send(int replica, Message.ClientRequest message) {
-    if (issued.add(message.request().digest())) {
-      world.saw(new Sighting.Issued(id, true, message.request()));
-      if (message.request().kind() == Request.Kind.OPEN) {
+    issue(message.request());
+    network.send(world.clientEndpoint(place), replica, message);
+  }
+
+  @Override
+  public boolean sendThroughContact(Message.ClientRequest message) {
+    issue(message.request());
+    return contacts.send(message, world.now());
+  }
+
+  @Override
+  public void send(int replica, ContactFrame frame) {
+    network.send(world.clientEndpoint(place), replica, frame);
+  }
+
+  private void issue(Request request) {
+    if (issued.add(request.digest())) {
+      world.saw(new Sighting.Issued(id, true, request));
+      if (request.kind() == Request.Kind.OPEN) {
         node.onOpen();
       }
     }
-    network.send(world.clientEndpoint(place), replica, message);
   }
 
   @Override
@@ -296,6 +348,7 @@ final class ClientHost implements ClientActions {
   @Override
   public void follow(View view) {
     world.saw(new Sighting.Followed(id, view));
+    connectToNew(view);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.lockstep.simulator.client;
 
 import dev.lockstep.histories.KvOperation;
+import dev.lockstep.network.contact.ContactFrame;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
@@ -344,6 +345,11 @@ public final class ClientNode implements SimClient {
   @Override
   public void receive(int replica, Message.ToClient message) {
     host.receive(replica, message);
+  }
+
+  @Override
+  public void receive(int replica, ContactFrame frame) {
+    host.receive(replica, frame);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.lockstep.simulator.machine;
 
+import dev.lockstep.network.contact.ContactFrame;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Digest;
@@ -151,6 +152,26 @@ final class ByzantineHost implements SimReplica, CoreOutput, AdversaryContext {
       if (core.isRunning()) {
         core.process().receiveFromClient(client, message);
       }
+    }
+  }
+
+  @Override
+  public void receiveForContacts(int from, ContactFrame frameOrNull) {
+    if (cores[0].isRunning()) {
+      cores[0].process().receiveForContacts(from, frameOrNull);
+    }
+  }
+
+  @Override
+  public void serverSends(int to, ContactFrame frame) {
+    active().onFrame(this, to, frame, this::sendFrame);
+  }
+
+  private void sendFrame(long delay, int to, ContactFrame frame) {
+    if (delay == 0) {
+      network.send(self, to, frame);
+    } else {
+      world.schedule(world.now() + delay, () -> network.send(self, to, frame));
     }
   }
 

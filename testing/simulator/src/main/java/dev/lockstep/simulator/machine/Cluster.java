@@ -1,5 +1,6 @@
 package dev.lockstep.simulator.machine;
 
+import dev.lockstep.network.contact.ContactFrame;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.simulator.Observer;
@@ -263,6 +264,24 @@ public final class Cluster {
       } else {
         replica.receiveFromClient(
             World.clientId(from - nodes.length), (Message.FromClient) message);
+      }
+    }
+
+    @Override
+    public void arriveForContacts(
+        int from, int to, ContactFrame frameOrNull, EventQueue.Event event) {
+      if (to < nodes.length && hosts[to] == null && nodes[to].defers(from, event)) {
+        return;
+      }
+      if (world.isTracing()) {
+        String what = frameOrNull == null ? "connects" : frameOrNull.getClass().getSimpleName();
+        world.trace(world.name(to), "<- " + world.name(from) + " " + what);
+      }
+      if (to >= nodes.length) {
+        clients[to - nodes.length].receive(from, frameOrNull);
+      } else {
+        SimReplica replica = hosts[to] != null ? hosts[to] : nodes[to].process();
+        replica.receiveForContacts(from, frameOrNull);
       }
     }
 

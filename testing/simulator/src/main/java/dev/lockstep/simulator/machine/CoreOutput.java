@@ -1,5 +1,6 @@
 package dev.lockstep.simulator.machine;
 
+import dev.lockstep.network.contact.ContactFrame;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 
@@ -11,6 +12,8 @@ interface CoreOutput {
   void coreSends(int twin, int to, Message.ReplicaMessage message);
 
   void coreReplies(ClientId client, Message.ToClient message);
+
+  void serverSends(int to, ContactFrame frame);
 
   /** What leaves in place of a frame of its storage. */
   byte[] coreAnswers(byte[] frame);

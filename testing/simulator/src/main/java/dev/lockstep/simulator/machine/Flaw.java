@@ -1,5 +1,6 @@
 package dev.lockstep.simulator.machine;
 
+import dev.lockstep.network.contact.ContactRule;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.ledger.RepairRule;
 import dev.lockstep.protocol.message.Message;
@@ -40,6 +41,11 @@ public interface Flaw {
   /** What is accepted from a peer in place of damaged data. */
   default RepairRule repairs() {
     return RepairRule.STANDARD;
+  }
+
+  /** How replicas and clients guard against contacts. */
+  default ContactRule contacts() {
+    return ContactRule.STANDARD;
   }
 
   /** Below which instance the log is really cut. */

@@ -1,5 +1,6 @@
 package dev.lockstep.simulator.machine;
 
+import dev.lockstep.network.contact.ContactFrame;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
@@ -76,6 +77,9 @@ final class ReplicaProcess implements SimReplica, StopSwitch {
     SimSetup setup =
         new SimSetup(world, machine, this, machine.disk().mount(environment), views, service);
     assembly = new ReplicaAssembly(setup, environment, links, this, new CompositeMeterRegistry());
+    if (world.config().origin().contacts()) {
+      links.serveContacts(assembly);
+    }
   }
 
   // ---- its life
@@ -276,6 +280,11 @@ final class ReplicaProcess implements SimReplica, StopSwitch {
       }
     }
     loop.handle(Costs.TASK_NANOS, () -> assembly.onClientMessage(client, message));
+  }
+
+  @Override
+  public void receiveForContacts(int from, ContactFrame frameOrNull) {
+    loop.handle(Costs.TASK_NANOS, () -> links.receiveForContacts(from, frameOrNull));
   }
 
   @Override

@@ -1,10 +1,12 @@
 package dev.lockstep.simulator.machine;
 
+import dev.lockstep.network.contact.ContactFrame;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.Links;
+import dev.lockstep.replica.ReplicaAssembly;
 import dev.lockstep.simulator.Sighting;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -23,6 +25,9 @@ final class SimLinks implements Links {
   /** Null when the replica is correct. */
   private final @Nullable CoreOutput output;
 
+  /** Null unless the run has contacts. */
+  private @Nullable SimContacts contacts;
+
   SimLinks(
       World world,
       SimNetwork network,
@@ -37,6 +42,28 @@ final class SimLinks implements Links {
     this.environment = environment;
     this.output = output;
     id = machine.id();
+  }
+
+  void serveContacts(ReplicaAssembly assembly) {
+    contacts = new SimContacts(world, id, assembly, this::sendForContacts);
+  }
+
+  private void sendForContacts(int to, ContactFrame frame) {
+    if (environment.isAlive() && output != null) {
+      output.serverSends(to, frame);
+    } else if (environment.isAlive()) {
+      network.send(id, to, frame, environment.reached());
+    }
+  }
+
+  void receiveForContacts(int from, @Nullable ContactFrame frame) {
+    if (contacts != null) {
+      contacts.receive(from, frame);
+    }
+  }
+
+  private boolean isCarried(ClientId client, Message.ToClient message, byte @Nullable [] notice) {
+    return contacts != null && contacts.server().onReply(client, message, notice != null);
   }
 
   @Override
@@ -84,6 +111,9 @@ final class SimLinks implements Links {
 
   @Override
   public void broadcast(Iterable<Integer> peers, Message.ReplicaMessage message) {
+    if (contacts != null) {
+      contacts.server().beforeBroadcast();
+    }
     for (int peer : peers) {
       send(peer, message);
     }
@@ -94,7 +124,9 @@ final class SimLinks implements Links {
     if (!environment.isAlive()) {
       return;
     } else if (output != null) {
-      output.coreReplies(client, message);
+      if (!isCarried(client, message, notice)) {
+        output.coreReplies(client, message);
+      }
       return;
     }
     process.beforeAction();
@@ -102,7 +134,9 @@ final class SimLinks implements Links {
     if (leaves != null) {
       environment.spend(Costs.sent(Costs.bytes(leaves)));
       world.saw(new Sighting.Replied(id, client, leaves));
-      network.send(id, world.endpoint(client), leaves, environment.reached());
+      if (!isCarried(client, leaves, notice)) {
+        network.send(id, world.endpoint(client), leaves, environment.reached());
+      }
     }
   }
 
@@ -115,6 +149,9 @@ final class SimLinks implements Links {
 
   @Override
   public void flush() {
+    if (contacts != null) {
+      contacts.server().endTurn();
+    }
     process.onTurnEnded();
   }
 

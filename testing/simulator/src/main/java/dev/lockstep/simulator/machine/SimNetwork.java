@@ -1,6 +1,9 @@
 package dev.lockstep.simulator.machine;
 
+import dev.lockstep.network.contact.ContactCodec;
+import dev.lockstep.network.contact.ContactFrame;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.simulator.Violation;
 import dev.lockstep.simulator.plan.Fault;
 import dev.lockstep.simulator.plan.FaultEvent;
 import dev.lockstep.simulator.plan.Geography;
@@ -9,6 +12,7 @@ import dev.lockstep.simulator.plan.RunConfigDraw;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 
 /**
  * Directed links between endpoints: the replicas by their ids, then the clients. Channels are FIFO
@@ -60,6 +64,9 @@ public final class SimNetwork {
   interface Endpoints {
     void arrive(int from, int to, Message message, EventQueue.Event event);
 
+    /** A frame of a call through a contact arrives, or with null a client's new connection. */
+    void arriveForContacts(int from, int to, ContactFrame frameOrNull, EventQueue.Event event);
+
     /** A frame of the storage arrives. False if nobody is there to take it. */
     boolean frame(int from, int to, byte[] frame, EventQueue.Event event);
 
@@ -76,21 +83,21 @@ public final class SimNetwork {
     void closed(int replica, int peer, EventQueue.Event event);
   }
 
-  private final class Arrival implements EventQueue.Event {
+  private static final class Arrival implements EventQueue.Event {
     private final Link link;
     private final int epoch;
-    private final Message message;
+    private final Consumer<EventQueue.Event> handing;
 
-    Arrival(Link link, Message message) {
+    Arrival(Link link, Consumer<EventQueue.Event> handing) {
       this.link = link;
       this.epoch = link.epoch;
-      this.message = message;
+      this.handing = handing;
     }
 
     @Override
     public void happen() {
       if (link.epoch == epoch) {
-        receivers.arrive(link.from, link.to, message, this);
+        handing.accept(this);
       }
     }
   }
@@ -210,6 +217,36 @@ public final class SimNetwork {
     }
   }
 
+  /** The client makes a new connection to the replica, for which it may get an offer. */
+  public void connect(int client, int replica) {
+    Link link = link(client, replica);
+    if (link.cut == 0 && !link.dead) {
+      transmit(
+          link, 0, world.now(), event -> receivers.arriveForContacts(client, replica, null, event));
+    }
+  }
+
+  public void send(int from, int to, ContactFrame frame) {
+    send(from, to, frame, world.now());
+  }
+
+  /** It goes through its bytes and meets the faults of its link, but no script sees it. */
+  void send(int from, int to, ContactFrame frame, long at) {
+    byte[] bytes = ContactCodec.encode(frame);
+    ContactFrame carried = ContactCodec.decode(bytes);
+    if (carried == null) {
+      throw new Violation("CODEC", "a frame is refused: " + frame);
+    }
+    Link link = link(from, to);
+    if (link.cut > 0 || link.dead || isHit(link.loss)) {
+      return;
+    }
+    for (int copies = isHit(link.duplication) ? 2 : 1; copies > 0; copies--) {
+      transmit(
+          link, bytes.length, at, event -> receivers.arriveForContacts(from, to, carried, event));
+    }
+  }
+
   /** Sends a frame of the storage. Like TCP, a link loses one only when it is cut. */
   void sendFrame(int from, int to, byte[] frame, long at) {
     Link link = link(from, to);
@@ -237,8 +274,16 @@ public final class SimNetwork {
   }
 
   private void transmit(Link link, Message message, long leaves) {
+    transmit(
+        link,
+        Costs.bytes(message),
+        leaves,
+        event -> receivers.arrive(link.from, link.to, message, event));
+  }
+
+  private void transmit(Link link, long bytes, long leaves, Consumer<EventQueue.Event> handing) {
     // What is long takes its time, and holds up what follows it.
-    link.sentBy = Math.max(leaves, link.sentBy) + Costs.bytes(message) / bytesPerMicro;
+    link.sentBy = Math.max(leaves, link.sentBy) + bytes / bytesPerMicro;
     long delay = link.base + jitter(link);
     if (link.delay > 0) {
       delay += random.nextLong(link.delay);
@@ -251,7 +296,7 @@ public final class SimNetwork {
       at = Math.max(at, link.last);
       link.last = at;
     }
-    world.schedule(at, new Arrival(link, message));
+    world.schedule(at, new Arrival(link, handing));
   }
 
   private long jitter(Link link) {

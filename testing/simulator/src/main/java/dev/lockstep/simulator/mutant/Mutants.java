@@ -39,7 +39,8 @@ public final class Mutants {
             HandoverMutants.all(),
             BackupMutants.all(),
             LeaseMutants.all(),
-            ServiceMutants.all())
+            ServiceMutants.all(),
+            ContactMutants.all())
         .flatMap(List::stream)
         .toList();
   }

@@ -2,6 +2,8 @@ package dev.lockstep.simulator.plan;
 
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.adversary.catalogue.AdversaryNames;
+import dev.lockstep.simulator.adversary.client.ClientBadTags;
+import dev.lockstep.simulator.adversary.follower.FaultyContact;
 
 /**
  * What the command line prescribes instead of leaving it to the seed. Null means: draw it.
@@ -18,6 +20,7 @@ import dev.lockstep.simulator.adversary.catalogue.AdversaryNames;
  * @param geo groups span the world, and use the options that are meant for that
  * @param store the service has rolling checkpoints, or the interval between checkpoints grows
  * @param leases the group tolerates only crashes, its leader has leases, and clocks drift
+ * @param contacts clients call through contacts, in groups that suit them
  */
 public record Restrictions(
     Integer replicas,
@@ -31,20 +34,22 @@ public record Restrictions(
     boolean bundles,
     boolean geo,
     boolean store,
-    boolean leases) {
+    boolean leases,
+    boolean contacts) {
 
   /** In {@link #adversary} and {@link #fault}: none at all. */
   public static final String NONE = "none";
 
   private static final Restrictions FREE =
       new Restrictions(
-          null, null, null, null, null, null, false, false, false, false, false, false);
+          null, null, null, null, null, null, false, false, false, false, false, false, false);
 
   public Restrictions {
     if (leases && mode == View.Mode.BYZANTINE) {
       throw new IllegalArgumentException("only crash mode has leases");
     }
     mode = leases ? View.Mode.CRASH : mode;
+    contacts |= FaultyContact.NAME.equals(adversary) || ClientBadTags.NAME.equals(adversary);
     if (fault != null && !fault.equals(NONE) && Fault.byLabelOrNull(fault) == null) {
       throw new IllegalArgumentException("there is no fault named " + fault);
     }
@@ -64,66 +69,73 @@ public record Restrictions(
 
   public static Restrictions smallRuns() {
     return new Restrictions(
-        null, null, null, null, null, null, true, false, false, false, false, false);
+        null, null, null, null, null, null, true, false, false, false, false, false, false);
   }
 
   public Restrictions withAdversary(String name) {
     return new Restrictions(
-        replicas, tolerate, mode, window, name, fault, small, changes, bundles, geo, store, leases);
+        replicas, tolerate, mode, window, name, fault, small, changes, bundles, geo, store, leases,
+        contacts);
   }
 
   public Restrictions withFault(String name) {
     return new Restrictions(
         replicas, tolerate, mode, window, adversary, name, small, changes, bundles, geo, store,
-        leases);
+        leases, contacts);
   }
 
   public Restrictions withMode(View.Mode newMode) {
     return new Restrictions(
         replicas, tolerate, newMode, window, adversary, fault, small, changes, bundles, geo, store,
-        leases);
+        leases, contacts);
   }
 
   public Restrictions withWindow(int newWindow) {
     return new Restrictions(
         replicas, tolerate, mode, newWindow, adversary, fault, small, changes, bundles, geo, store,
-        leases);
+        leases, contacts);
   }
 
   public Restrictions withReplicas(int number, int faults) {
     return new Restrictions(
-        number, faults, mode, window, adversary, fault, small, changes, bundles, geo, store,
-        leases);
+        number, faults, mode, window, adversary, fault, small, changes, bundles, geo, store, leases,
+        contacts);
   }
 
   public Restrictions withChanges() {
     return new Restrictions(
         replicas, tolerate, mode, window, adversary, fault, small, true, bundles, geo, store,
-        leases);
+        leases, contacts);
   }
 
   public Restrictions withBundles() {
     return new Restrictions(
         replicas, tolerate, mode, window, adversary, fault, small, changes, true, geo, store,
-        leases);
+        leases, contacts);
   }
 
   public Restrictions withGeo() {
     return new Restrictions(
         replicas, tolerate, mode, window, adversary, fault, small, changes, bundles, true, store,
-        leases);
+        leases, contacts);
   }
 
   public Restrictions withStore() {
     return new Restrictions(
         replicas, tolerate, mode, window, adversary, fault, small, changes, bundles, geo, true,
-        leases);
+        leases, contacts);
   }
 
   public Restrictions withLeases() {
     return new Restrictions(
         replicas, tolerate, mode, window, adversary, fault, small, changes, bundles, geo, store,
-        true);
+        true, contacts);
+  }
+
+  public Restrictions withContacts() {
+    return new Restrictions(
+        replicas, tolerate, mode, window, adversary, fault, small, changes, bundles, geo, store,
+        leases, true);
   }
 
   /** As options of {@code ./lockstep sim}, with a leading space if there are any. */
@@ -146,6 +158,9 @@ public record Restrictions(
     }
     if (leases) {
       out.append(" --leases");
+    }
+    if (contacts) {
+      out.append(" --contacts");
     }
     if (replicas != null) {
       out.append(" --replicas ").append(replicas);

@@ -152,7 +152,9 @@ public record RunConfig(
         PlotDraw.of(usual)
             .orElseGet(
                 () ->
-                    LeaseDraw.apply(StoreDraw.apply(QuietDraw.apply(StrandedDraw.apply(usual))))));
+                    ContactDraw.apply(
+                        LeaseDraw.apply(
+                            StoreDraw.apply(QuietDraw.apply(StrandedDraw.apply(usual)))))));
   }
 
   /** Whether the plan has a fault of this class. */
@@ -280,6 +282,9 @@ public record RunConfig(
     }
     if (origin.leases()) {
       labels.add("leases");
+    }
+    if (origin.contacts()) {
+      labels.add("contacts");
     }
     if (workload.pushes()) {
       labels.add("pushes");

@@ -220,7 +220,7 @@ public final class RunConfigDraw {
     boolean weighted = chance(random, restrictions.geo() ? 70 : WEIGHTED_PERCENT);
     boolean wheat = chance(random, 60);
     int windowDrawn = chance(random, WINDOW_ONE_PERCENT) ? 1 : between(random, 2, 8);
-    boolean unsigned = chance(random, UNSIGNED_PERCENT);
+    boolean unsigned = chance(random, UNSIGNED_PERCENT) || restrictions.contacts();
     Mode mode =
         restrictions.mode() != null
             ? restrictions.mode()
@@ -241,7 +241,9 @@ public final class RunConfigDraw {
     }
     int n = restrictions.replicas() != null ? restrictions.replicas() : factor * faults + 1 + spare;
     Limits limits = drawLimits(random, timeout, mode == Mode.BYZANTINE && !unsigned);
-    if (restrictions.geo() || chance(stream(seed, "local policy"), LOCAL_POLICY_PERCENT)) {
+    boolean hasPolicy =
+        !restrictions.contacts() && chance(stream(seed, "local policy"), LOCAL_POLICY_PERCENT);
+    if (restrictions.geo() || hasPolicy) {
       limits = limits.with(GeoDraw.policy(seed));
     }
     List<Integer> weights = uniform(n);
@@ -380,7 +382,7 @@ public final class RunConfigDraw {
     int number = room > 0 && chance(random, 90) ? between(random, 1, room) : 0;
     boolean together = chance(random, 50);
     boolean wrongClock = chance(random, 12);
-    List<String> names = Adversaries.namesWithoutStore();
+    List<String> names = Adversaries.usualNames();
     SplittableRandom fate = stream(seed, "gone");
     boolean goes =
         restrictions.fault() == null
@@ -471,7 +473,7 @@ public final class RunConfigDraw {
 
   private List<String> drawClientAdversaries(View view) {
     SplittableRandom random = stream(seed, "client adversaries");
-    List<String> names = ClientAdversaries.names();
+    List<String> names = ClientAdversaries.usualNames();
     int number = chance(random, small ? 35 : 55) ? between(random, 1, 2) : 0;
     String first = inTurn(names, "client");
     String second = any(random, names);

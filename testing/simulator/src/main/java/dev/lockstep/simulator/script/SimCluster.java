@@ -13,6 +13,8 @@ import dev.lockstep.simulator.Sighting;
 import dev.lockstep.simulator.Tracer;
 import dev.lockstep.simulator.Violation;
 import dev.lockstep.simulator.adversary.Adversary;
+import dev.lockstep.simulator.adversary.client.ClientAdversary;
+import dev.lockstep.simulator.client.ByzantineClient;
 import dev.lockstep.simulator.client.ClientNode;
 import dev.lockstep.simulator.client.KeyedCaller;
 import dev.lockstep.simulator.client.SimManager;
@@ -279,6 +281,11 @@ public final class SimCluster {
     return world.figures().count(event);
   }
 
+  /** How often something with this name in the figures of a run has happened. */
+  public long happened(String what) {
+    return world.figures().told().getOrDefault(what, 0L);
+  }
+
   /** Everything about all replicas, for a failure. */
   public String describe() {
     StringBuilder out = new StringBuilder();
@@ -361,6 +368,19 @@ public final class SimCluster {
   /** A client that makes one keyed call from several processes. It takes a raw client's place. */
   public KeyedCaller keyedCaller() {
     return new KeyedCaller(group, CLIENTS + rawClients++);
+  }
+
+  /** Starts a client with this behaviour. It takes a raw client's place. */
+  public void byzantineClient(ClientAdversary behaviour) {
+    int place = CLIENTS + rawClients++;
+    ByzantineClient client =
+        new ByzantineClient(
+            group,
+            place,
+            behaviour,
+            RunConfigDraw.stream(world.config().seed(), "client " + place));
+    group.setClient(place, client);
+    client.start();
   }
 
   /** A client whose every message is written by the script; may be Byzantine. */

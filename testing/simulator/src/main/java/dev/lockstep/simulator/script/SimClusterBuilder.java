@@ -40,7 +40,7 @@ public final class SimClusterBuilder {
   private boolean durable = true;
   private boolean codec = true;
   private boolean pushes;
-  private boolean store;
+  private Restrictions origin = Restrictions.free();
   private boolean checked = true;
   private Set<String> ignored = Set.of();
   private int batch = 64;
@@ -125,7 +125,13 @@ public final class SimClusterBuilder {
 
   /** The service has a store with rolling checkpoints. */
   public SimClusterBuilder withStore() {
-    store = true;
+    origin = origin.withStore();
+    return this;
+  }
+
+  /** Clients call through contacts, if the group suits them. */
+  public SimClusterBuilder withContacts() {
+    origin = origin.withContacts();
     return this;
   }
 
@@ -288,7 +294,7 @@ public final class SimClusterBuilder {
         .adversaries(named)
         .faults(faultPlan)
         .healAt(Long.MAX_VALUE / 2)
-        .origin(store ? Restrictions.free().withStore() : Restrictions.free())
+        .origin(origin)
         .build();
   }
 }

@@ -83,6 +83,16 @@ public final class Distances {
     return local;
   }
 
+  /** Whether every peer that has answered is in the local network. */
+  public boolean areAllNear() {
+    for (Link link : links.values()) {
+      if (link.least > LOCAL_MICROS) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** The reach, or 0 in a local network. */
   public long reach() {
     return reach;

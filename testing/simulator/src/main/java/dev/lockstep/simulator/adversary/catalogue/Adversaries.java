@@ -20,6 +20,7 @@ import dev.lockstep.simulator.adversary.follower.FalsePushes;
 import dev.lockstep.simulator.adversary.follower.FalseReplies;
 import dev.lockstep.simulator.adversary.follower.FalseSignals;
 import dev.lockstep.simulator.adversary.follower.FalseVouch;
+import dev.lockstep.simulator.adversary.follower.FaultyContact;
 import dev.lockstep.simulator.adversary.follower.Flood;
 import dev.lockstep.simulator.adversary.follower.LyingRecovery;
 import dev.lockstep.simulator.adversary.follower.LyingStatus;
@@ -438,6 +439,11 @@ public final class Adversaries {
         "with --store: offers rolling checkpoints with forged segments",
         Stage.CONTENT,
         ForgedSegments::new);
+    add(
+        FaultyContact.NAME,
+        "as a contact, drops, delays, repeats and alters calls and answers",
+        Stage.CONTENT,
+        FaultyContact::new);
   }
 
   private Adversaries() {}
@@ -459,9 +465,11 @@ public final class Adversaries {
     return entry;
   }
 
-  /** The names that a run without a store draws from. */
-  public static List<String> namesWithoutStore() {
-    return names().stream().filter(name -> !name.equals(FORGED_SEGMENTS)).toList();
+  /** The names that a run without a store and without contacts draws from. */
+  public static List<String> usualNames() {
+    return names().stream()
+        .filter(name -> !List.of(FORGED_SEGMENTS, FaultyContact.NAME).contains(name))
+        .toList();
   }
 
   /** All names, in an order that does not change. */

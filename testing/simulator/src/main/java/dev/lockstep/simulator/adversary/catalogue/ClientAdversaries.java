@@ -2,6 +2,7 @@ package dev.lockstep.simulator.adversary.catalogue;
 
 import dev.lockstep.simulator.adversary.client.ClientAdversary;
 import dev.lockstep.simulator.adversary.client.ClientBadSignature;
+import dev.lockstep.simulator.adversary.client.ClientBadTags;
 import dev.lockstep.simulator.adversary.client.ClientEquivocate;
 import dev.lockstep.simulator.adversary.client.ClientFew;
 import dev.lockstep.simulator.adversary.client.ClientFlood;
@@ -65,6 +66,10 @@ public final class ClientAdversaries {
         "unsigned RECONFIGUREs just before each signed one",
         ClientJunkChanges::new);
     add(Obstructers.REVERSED, "requests long before their predecessors", ClientReversed::new);
+    add(
+        ClientBadTags.NAME,
+        "calls through contacts, with tags that are wrong for some",
+        ClientBadTags::new);
   }
 
   private ClientAdversaries() {}
@@ -79,6 +84,11 @@ public final class ClientAdversaries {
       throw new IllegalArgumentException("there is no client adversary named " + name);
     }
     return entry;
+  }
+
+  /** The names that a run without contacts draws from. */
+  public static List<String> usualNames() {
+    return names().stream().filter(name -> !name.equals(ClientBadTags.NAME)).toList();
   }
 
   /** All names, in an order that does not change. */

@@ -1,11 +1,13 @@
 package dev.lockstep.simulator.adversary.client;
 
 import dev.lockstep.histories.KvOperation;
+import dev.lockstep.network.contact.ContactFrame;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.view.View;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 
 /** What a Byzantine client knows, and what it can do: make requests, true or not, and send them. */
@@ -53,6 +55,11 @@ public interface ClientContext {
   Request forged(ClientId victim, long session, long sequence, KvOperation operation);
 
   void send(int replica, Request request);
+
+  /** The last offer of each replica to be its contact. */
+  Map<Integer, ContactFrame.Offer> offers();
+
+  void send(int replica, ContactFrame frame);
 
   void toAll(Request request);
 
