@@ -41,6 +41,12 @@ final class ExceptionVotes {
     }
   }
 
+  /** Likewise for a reply that came through a contact. A notice waits for the one behind it. */
+  void onCarried(Message.Reply reply) {
+    notice = null;
+    request = reply.requestDigest();
+  }
+
   /** The core has counted that message as a member's reply to the request with this number. */
   void onReplied(long id, int replica) {
     Votes votes = open.isEmpty() ? null : open.get(id);

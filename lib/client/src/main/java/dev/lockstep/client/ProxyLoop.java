@@ -323,7 +323,9 @@ final class ProxyLoop implements ClientActions, LinkHandler, ContactClient.Host 
       guarded(
           () -> {
             enter();
-            deliver(replica, toClient);
+            exceptions.onMessage(replica, toClient);
+            fullDisks.onMessage(replica, toClient);
+            client.onReply(replica, toClient);
             if (toClient instanceof Message.Views) {
               callbacks.add(() -> group.answered(replica));
             }
@@ -334,10 +336,10 @@ final class ProxyLoop implements ClientActions, LinkHandler, ContactClient.Host 
   }
 
   @Override
-  public void deliver(int replica, Message.ToClient message) {
-    exceptions.onMessage(replica, message);
-    fullDisks.onMessage(replica, message);
-    client.onReply(replica, message);
+  public void deliver(int replica, Message.Reply reply) {
+    exceptions.onCarried(reply);
+    fullDisks.onMessage(replica, reply);
+    client.onReply(replica, reply);
   }
 
   @Override

@@ -34,6 +34,14 @@ class ExceptionVotesTest {
   }
 
   @Test
+  void aReplyThroughAContactComesBetweenANoticeAndItsReply() {
+    notice(0, ORDERED, "E");
+    votes.onCarried(new Message.Reply(0, 1, 1, READ, Outcome.EXECUTED, Digest.ZERO, null, 1));
+    reply(0, ORDERED);
+    assertThat(votes.finish(ID, 1)).isEqualTo(Map.of(3, "E"));
+  }
+
+  @Test
   void enoughReplicasMustNameTheSameClass() {
     threw(0, READ, "Lie");
     threw(1, READ, "E");

@@ -12,6 +12,12 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ContactChoice {
+  /**
+   * Direct calls after a recall. Where the whole group is slow, each contact in turn would get a
+   * call that then has to be sent again.
+   */
+  static final int REST = 8;
+
   private final ContactRule rule;
 
   /** How late a call may be before it is recalled, and the most that it is allowed before that. */
@@ -21,6 +27,9 @@ final class ContactChoice {
 
   /** The position of the contact among the members, modulo their number. */
   private int turn;
+
+  /** Direct calls that must end before the next goes through a contact. */
+  private int rest = 1;
 
   /** The smoothed time of a direct call; negative before the first. */
   private long direct = -1;
@@ -33,7 +42,7 @@ final class ContactChoice {
 
   /** One of these members, or -1 if the call is to go to all. */
   int among(List<Integer> members, long now) {
-    for (int tried = 0; direct >= 0 && tried < members.size(); tried++, turn++) {
+    for (int tried = 0; rest == 0 && tried < members.size(); tried++, turn++) {
       int member = members.get(Math.floorMod(turn, members.size()));
       if (now >= avoidedUntil.getOrDefault(member, Long.MIN_VALUE)) {
         return member;
@@ -52,6 +61,7 @@ final class ContactChoice {
   }
 
   void onDirect(long took) {
+    rest = Math.max(0, rest - 1);
     direct = direct < 0 ? took : direct + (took - direct) / 4;
   }
 
@@ -63,6 +73,7 @@ final class ContactChoice {
 
   /** Whatever the reason: a contact could also cause an early recall again and again. */
   void onRecalled(int contact, long now) {
+    rest = REST;
     avoid(contact, grace, now);
   }
 

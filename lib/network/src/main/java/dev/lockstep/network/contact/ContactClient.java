@@ -33,7 +33,7 @@ public final class ContactClient {
     void send(int replica, ContactFrame frame);
 
     /** Hands the core a reply as if it had come over this replica's connection. */
-    void deliver(int replica, Message.ToClient reply);
+    void deliver(int replica, Message.Reply reply);
   }
 
   private record Offered(int leader, long pass, PassKey key) {}
@@ -45,6 +45,8 @@ public final class ContactClient {
   private final ContactRule rule;
   private final ContactChoice choice;
   private final Set<Integer> connected = new TreeSet<>();
+
+  /** The last one on each connection, also if it is a withdrawal. */
   private final Map<Integer, Offered> offers = new TreeMap<>();
 
   private long counter;
@@ -92,10 +94,8 @@ public final class ContactClient {
   /** A frame of a replica. Kinds that are not for clients are ignored. */
   public void onFrame(int replica, ContactFrame frame) {
     if (frame instanceof Offer offer) {
-      forgetOffer(replica);
-      if (offer.leader() != ContactFrame.WITHDRAWN) {
-        offers.put(replica, new Offered(offer.leader(), offer.pass(), new PassKey(offer.secret())));
-      }
+      offers.put(replica, new Offered(offer.leader(), offer.pass(), new PassKey(offer.secret())));
+      recallNow();
     } else if (frame instanceof Answer answer) {
       if (carried != null
           && replica == contact

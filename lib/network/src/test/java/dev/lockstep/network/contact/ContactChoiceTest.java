@@ -19,9 +19,19 @@ class ContactChoiceTest {
     assertThat(choice.among(MEMBERS, 0)).isEqualTo(4);
     choice.onCarried(4, 3_000, 0);
     assertThat(choice.among(MEMBERS, 0)).isEqualTo(7);
-    choice.onRecalled(7, 0);
+    choice.onCarried(7, RETRANSMIT, 0);
     assertThat(choice.among(MEMBERS, 19_999)).isNegative();
     assertThat(choice.among(MEMBERS, 20_000)).isEqualTo(4);
+  }
+
+  @Test
+  void someCallsGoDirectlyAfterARecall() {
+    choice.onRecalled(4, 0);
+    for (int call = 0; call < ContactChoice.REST; call++) {
+      assertThat(choice.among(MEMBERS, 0)).isNegative();
+      choice.onDirect(1_000);
+    }
+    assertThat(choice.among(MEMBERS, 0)).isEqualTo(7);
   }
 
   @Test

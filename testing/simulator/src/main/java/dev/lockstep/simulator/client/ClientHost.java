@@ -258,7 +258,7 @@ final class ClientHost implements ClientActions, ContactClient.Host {
 
   void receive(int replica, Message.ToClient message) {
     before();
-    deliver(replica, message);
+    hear(replica, message);
     after();
   }
 
@@ -269,7 +269,11 @@ final class ClientHost implements ClientActions, ContactClient.Host {
   }
 
   @Override
-  public void deliver(int replica, Message.ToClient message) {
+  public void deliver(int replica, Message.Reply reply) {
+    hear(replica, reply);
+  }
+
+  private void hear(int replica, Message.ToClient message) {
     world.saw(new Sighting.Heard(id, replica, message));
     heard =
         message instanceof TentativeReply tentative
@@ -286,6 +290,11 @@ final class ClientHost implements ClientActions, ContactClient.Host {
     connect(replica);
     client.onReconnect(replica);
     after();
+  }
+
+  void disconnected(int replica) {
+    contacts.onDisconnected(replica);
+    wake();
   }
 
   void wake() {

@@ -357,6 +357,11 @@ public final class ClientNode implements SimClient {
     host.reconnected(replica);
   }
 
+  @Override
+  public void disconnected(int replica) {
+    host.disconnected(replica);
+  }
+
   /** Makes sure that the core is woken at its deadline. */
   void arm(long deadline) {
     if (deadline == NEVER) {

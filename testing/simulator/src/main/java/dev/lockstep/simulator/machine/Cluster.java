@@ -329,6 +329,12 @@ public final class Cluster {
     @Override
     public void closed(int replica, int peer, EventQueue.Event event) {
       boolean isStillClosed = !nodes[peer].isRunning() || network.isCut(peer, replica);
+      if (replica >= nodes.length) {
+        if (isStillClosed && clients[replica - nodes.length] != null) {
+          clients[replica - nodes.length].disconnected(peer);
+        }
+        return;
+      }
       if (!isStillClosed || !nodes[replica].isRunning()) {
         return;
       }

@@ -12,4 +12,7 @@ public interface SimClient {
 
   /** The channel to the replica was made anew. */
   void reconnected(int replica);
+
+  /** The replica has died. Told only in runs with contacts. */
+  default void disconnected(int replica) {}
 }

@@ -466,7 +466,8 @@ public final class SimNetwork {
   }
 
   private void announceClosed(int replica, int peer) {
-    if (closesLinks && replica != peer && replica < world.replicas()) {
+    boolean cares = replica < world.replicas() || world.config().origin().contacts();
+    if (closesLinks && replica != peer && cares) {
       world.schedule(
           world.now() + link(peer, replica).base,
           new EventQueue.Event() {

@@ -29,7 +29,8 @@ class FaultyContactTest {
   /** A call that nobody disturbs takes less. */
   private static final long QUICK = 5_000;
 
-  private static final int CALLS = 5;
+  /** More than go directly after a recall. */
+  private static final int CALLS = 12;
 
   private static SimClusterBuilder group() {
     return SimCluster.withReplicas(4).unsigned().withContacts();
@@ -95,7 +96,9 @@ class FaultyContactTest {
   void aQuorumIsEnoughToCarryThem() {
     SimCluster cluster = group().start();
     ScriptedClient bob = clients(cluster).get(1);
+    cluster.closeLinksOnFaults();
     cluster.replica(3).crash();
+    cluster.runFor(QUICK);
     assertThatNoMessageIsDirect(cluster, bob);
   }
 
@@ -138,9 +141,9 @@ class FaultyContactTest {
   }
 
   @Test
-  void aContactWouldDelayEveryCallIfItWereNotAvoided() {
-    assertThat(LongStream.of(suffer(Trick.DROP_ANSWERS, Broken.mutant("contact-not-avoided"))))
-        .allMatch(time -> time > QUICK);
+  void aContactWouldDelayCallsAgainAndAgainIfItWereNotAvoided() {
+    long[] times = suffer(Trick.DROP_ANSWERS, Broken.mutant("contact-not-avoided"));
+    assertThat(LongStream.of(times).skip(1)).anyMatch(time -> time > QUICK);
   }
 
   /** The call is recalled while it waits for votes, and its contact withholds the answer. */
@@ -172,6 +175,7 @@ class FaultyContactTest {
     assertThat(timeOfACall(cluster, bob)).isLessThan(2 * TIMEOUT + RETRANSMISSION / 2);
     cluster.replica(0).resume();
     cluster.runFor(2 * TIMEOUT);
+    times(cluster, bob);
     assertThatNoMessageIsDirect(cluster, bob);
     cluster.finish();
   }
