@@ -2,6 +2,8 @@ package dev.lockstep.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.network.contact.ContactCodec;
+import dev.lockstep.network.contact.ContactFrame;
 import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.DecodeException;
@@ -217,6 +219,7 @@ class ClientGateTest {
         List.of(
             new byte[] {1, 2, 3},
             Codec.encode(new Message.Push(1, 1, 1, Bytes.EMPTY)),
+            ContactCodec.encode(new ContactFrame.Receipts(List.of())),
             request(BOB, Request.Kind.ORDERED, new byte[] {1}, SIGNATURE),
             request(ALICE, Request.Kind.ORDERED, new byte[] {1}, Bytes.EMPTY))) {
       FakeConnection alice = connect(ALICE, one);

@@ -69,12 +69,12 @@ class ContactTest {
   @Test
   void noCallPassesByTheServicesVerifier() {
     try (LocalCluster<Adder> cluster =
-        LocalCluster.builder(4, 1, Adder::new).requestVerifier((client, command) -> true).start()) {
+        LocalCluster.builder(1, 0, Adder::new).requestVerifier((client, command) -> true).start()) {
       List<ServiceProxy> clients = Stream.generate(cluster::newClient).limit(CLIENTS).toList();
-      for (int round = 0; round < 60; round++) {
+      for (int round = 0; round < 200; round++) {
         callOnce(clients);
       }
-      assertThat(taken(cluster, 3)).isZero();
+      assertThat(taken(cluster, 0)).isZero();
     }
   }
 }

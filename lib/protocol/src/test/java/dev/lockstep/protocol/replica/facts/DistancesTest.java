@@ -39,6 +39,16 @@ class DistancesTest {
   }
 
   @Test
+  void oneDistantMemberOfALocalGroupIsNotNear() {
+    measure(0, 500, 500, 11_000);
+    assertThat(distances.isLocal()).isTrue();
+    assertThat(distances.areAllNear()).isFalse();
+
+    measure(1, 90_000, 90_000, 10_000);
+    assertThat(distances.areAllNear()).isTrue();
+  }
+
+  @Test
   void followsTheMedianOfRecentSamples() {
     for (int i = 0; i < Distances.SAMPLES; i++) {
       measure(i, 50_000, 50_000, 50_000);
