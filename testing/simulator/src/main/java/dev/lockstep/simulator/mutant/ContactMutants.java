@@ -1,6 +1,6 @@
 package dev.lockstep.simulator.mutant;
 
-import static dev.lockstep.simulator.mutant.Mutants.BFT;
+import static dev.lockstep.simulator.mutant.Mutants.FULL_BFT;
 import static dev.lockstep.simulator.mutant.Mutants.breaks;
 import static dev.lockstep.simulator.mutant.Mutants.stalls;
 
@@ -16,7 +16,8 @@ import org.jspecify.annotations.NullMarked;
 /** Mutants of calls through contacts (RULES 61). */
 @NullMarked
 final class ContactMutants {
-  private static final Restrictions HUNT = BFT.withAdversary(FaultyContact.NAME).withFault("none");
+  private static final Restrictions HUNT =
+      FULL_BFT.withAdversary(FaultyContact.NAME).withFault("none");
   private static final String TEST = "FaultyContactTest";
   private static final String ONLY_DELAYS = "it causes delays that runs allow a faulty leader too";
 

@@ -18,6 +18,7 @@ import dev.lockstep.simulator.adversary.FrameSink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Drops, delays, repeats and alters the calls and answers that it carries (RULES 61). */
@@ -44,9 +45,14 @@ public final class FaultyContact extends Behaviour {
 
   private final List<Trick> tricks;
 
-  /** One that draws from all tricks. */
+  /**
+   * One that draws from all tricks. Clients give it few chances, so every other one is a forgery.
+   */
   public FaultyContact() {
-    this(Trick.values());
+    this(
+        Stream.of(Trick.values())
+            .flatMap(trick -> Stream.of(trick, trick, Trick.ALTER_OPERATION, Trick.ALTER_RESULT))
+            .toArray(Trick[]::new));
   }
 
   /** One that draws from these for each frame. */
