@@ -1,6 +1,7 @@
 package dev.lockstep.simulator.client;
 
 import dev.lockstep.histories.KvOperation;
+import dev.lockstep.network.contact.ContactFrame;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
@@ -347,8 +348,18 @@ public final class ClientNode implements SimClient {
   }
 
   @Override
+  public void receive(int replica, ContactFrame frame) {
+    host.receive(replica, frame);
+  }
+
+  @Override
   public void reconnected(int replica) {
     host.reconnected(replica);
+  }
+
+  @Override
+  public void disconnected(int replica) {
+    host.disconnected(replica);
   }
 
   /** Makes sure that the core is woken at its deadline. */

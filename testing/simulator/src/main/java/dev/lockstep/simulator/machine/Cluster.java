@@ -1,5 +1,6 @@
 package dev.lockstep.simulator.machine;
 
+import dev.lockstep.network.contact.ContactFrame;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.simulator.Observer;
@@ -267,6 +268,24 @@ public final class Cluster {
     }
 
     @Override
+    public void arriveForContacts(
+        int from, int to, ContactFrame frameOrNull, EventQueue.Event event) {
+      if (to < nodes.length && hosts[to] == null && nodes[to].defers(from, event)) {
+        return;
+      }
+      if (world.isTracing()) {
+        String what = frameOrNull == null ? "connects" : frameOrNull.getClass().getSimpleName();
+        world.trace(world.name(to), "<- " + world.name(from) + " " + what);
+      }
+      if (to >= nodes.length) {
+        clients[to - nodes.length].receive(from, frameOrNull);
+      } else {
+        SimReplica replica = hosts[to] != null ? hosts[to] : nodes[to].process();
+        replica.receiveForContacts(from, frameOrNull);
+      }
+    }
+
+    @Override
     public boolean frame(int from, int to, byte[] frame, EventQueue.Event event) {
       return nodes[to].takeFrame(from, frame, event);
     }
@@ -310,6 +329,12 @@ public final class Cluster {
     @Override
     public void closed(int replica, int peer, EventQueue.Event event) {
       boolean isStillClosed = !nodes[peer].isRunning() || network.isCut(peer, replica);
+      if (replica >= nodes.length) {
+        if (isStillClosed && clients[replica - nodes.length] != null) {
+          clients[replica - nodes.length].disconnected(peer);
+        }
+        return;
+      }
       if (!isStillClosed || !nodes[replica].isRunning()) {
         return;
       }
