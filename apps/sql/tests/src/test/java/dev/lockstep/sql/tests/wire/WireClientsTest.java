@@ -41,6 +41,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -367,15 +368,10 @@ class WireClientsTest {
               Front.value(connection, "SELECT relnatts::int FROM pg_class WHERE relname = 'tally'"))
           .isEqualTo("1");
       String shown = Front.value(connection, "SELECT n FROM tally");
-      assertThat(shown).as("what the master shows to an open transaction").isEqualTo("666");
-      assertThatThrownBy(
-              () -> {
-                connection.createStatement().execute("UPDATE tally SET n = " + shown + " + 1");
-                connection.commit();
-              })
-          .extracting("SQLState")
-          .isEqualTo("40001");
-      assertThat(group.value("SELECT n FROM tally")).isEqualTo("1");
+      assertThat(shown).as("with one snapshot").isEqualTo("1");
+      connection.createStatement().execute("UPDATE tally SET n = " + shown + " + 1");
+      connection.commit();
+      assertThat(group.value("SELECT n FROM tally")).isEqualTo("2");
     } finally {
       group.cluster.lie(master, answer -> answer);
     }
@@ -441,16 +437,27 @@ class WireClientsTest {
     assertThat(group.value(BALANCES)).isEqualTo("1");
   }
 
-  /** Only the master's answer reaches an open transaction, so each replica gives its number. */
+  /** It is the first to answer a statement of a transaction. */
   private static int master() throws SQLException {
+    AtomicInteger first = new AtomicInteger(-1);
     try (Connection connection = group.front.connect()) {
       for (int id = 0; id < 4; id++) {
         int replica = id;
-        group.cluster.lie(id, answer -> withNumber(answer, replica));
+        group.cluster.lie(
+            id,
+            answer -> {
+              if (answer.result() instanceof StepResult.Done done
+                  && done.result().isQuery()
+                  && done.result().rowsOrNull().columns().get(0).label().equals("who")) {
+                first.compareAndSet(-1, replica);
+              }
+              return answer;
+            });
       }
       connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
       connection.setAutoCommit(false);
-      return Integer.parseInt(Front.value(connection, "SELECT -1"));
+      Front.value(connection, "SELECT 1 AS who");
+      return first.get();
     } finally {
       IntStream.range(0, 4).forEach(id -> group.cluster.lie(id, answer -> answer));
     }
