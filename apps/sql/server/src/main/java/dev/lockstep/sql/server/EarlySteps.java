@@ -25,6 +25,11 @@ final class EarlySteps {
   private final Set<TransactionKey> over = new LinkedHashSet<>();
   private final Set<TransactionKey> rolledBack = new LinkedHashSet<>();
 
+  /**
+   * Those that only read and have found no room, with the version at which they would have begun.
+   */
+  private final Map<TransactionKey, Long> refused = new LinkedHashMap<>();
+
   EarlySteps(SpeculationBudget budget) {
     this.budget = budget;
   }
@@ -55,6 +60,7 @@ final class EarlySteps {
   /** It begins. */
   SpeculativeTransaction take(TransactionKey key) {
     rolledBack.remove(key);
+    refused.remove(key);
     SpeculativeTransaction known = early.remove(key);
     return known == null ? new SpeculativeTransaction(key, budget) : known;
   }
@@ -85,6 +91,18 @@ final class EarlySteps {
 
   boolean wasRolledBack(TransactionKey key) {
     return rolledBack.contains(key);
+  }
+
+  void refuse(TransactionKey key, long version) {
+    forget(key);
+    refused.put(key, version);
+    if (refused.size() > OVER_MAX) {
+      refused.remove(refused.keySet().iterator().next());
+    }
+  }
+
+  Long refusedAtOrNull(TransactionKey key) {
+    return refused.get(key);
   }
 
   /** A client has no connection any more. */

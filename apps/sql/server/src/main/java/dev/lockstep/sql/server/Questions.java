@@ -86,12 +86,10 @@ final class Questions {
       return new SqlReply.ReadBegun(state.version);
     }
     speculation.endRead(key);
-    if (!speculation.hasRoomForRead(key.client())) {
-      return SqlReply.Failed.of(
-          "53300",
-          "too many transactions read at a time: at most "
-              + Speculation.READS_PER_CLIENT_MAX
-              + " of one client");
+    if (!speculation.makesRoomForRead(key.client())) {
+      // Other replicas may have room, and replies must be equal.
+      speculation.refuseRead(key, state.version);
+      return new SqlReply.ReadBegun(state.version);
     }
     EngineTransaction transaction = database.begin(schema, Engine.Patience.SHORT);
 

@@ -5,10 +5,11 @@ import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlVoucher;
 import dev.lockstep.sql.message.StepResult;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
@@ -41,6 +42,13 @@ final class Speculation implements AutoCloseable {
 
   static final int READS_PER_CLIENT_MAX = 150;
 
+  private static final StepResult.Failed TOO_MANY_READS =
+      new StepResult.Failed(
+          "53300",
+          "too many transactions read at a time: at most "
+              + READS_PER_CLIENT_MAX
+              + " of one client");
+
   private static final int SWEEP_SECONDS = 5;
 
   /** What a step takes beside its bytes. */
@@ -61,7 +69,7 @@ final class Speculation implements AutoCloseable {
   private final Consumer<DatabaseBroken> onBroken;
   private final ExecutorService threads;
   private final ScheduledExecutorService timer;
-  private final Map<TransactionKey, SpeculativeTransaction> begun = new HashMap<>();
+  private final Map<TransactionKey, SpeculativeTransaction> begun = new LinkedHashMap<>();
 
   /** Transactions that only read and are older than the lease. Their steps wait for its end. */
   private final Set<SpeculativeTransaction> spared = new HashSet<>();
@@ -124,10 +132,14 @@ final class Speculation implements AutoCloseable {
       int bytes,
       Consumer<SessionMessage.Answer> answers) {
     StepResult.Failed refusal;
+    long version = 0;
     TransactionKey key = new TransactionKey(client, operation.transaction());
     synchronized (this) {
       if (early.wasRolledBack(key)) {
         refusal = SpeculativeTransaction.ENDED;
+      } else if (early.refusedAtOrNull(key) != null) {
+        refusal = TOO_MANY_READS;
+        version = early.refusedAtOrNull(key);
       } else {
         SpeculativeTransaction transaction =
             closed || begun.containsKey(key) ? begun.get(key) : early.of(key);
@@ -144,7 +156,9 @@ final class Speculation implements AutoCloseable {
       }
     }
     if (operation.lead()) {
-      answers.accept(SpeculativeTransaction.answer(operation, refusal));
+      answers.accept(
+          new SessionMessage.Answer(
+              operation.transaction(), operation.attempt(), operation.index(), version, refusal));
     }
   }
 
@@ -294,13 +308,26 @@ final class Speculation implements AutoCloseable {
 
   /**
    * Whether a transaction that only reads may begin; not if there are too many, of this client or
-   * in all.
+   * in all. The oldest without a step gives way, because a replica that catches up begins many that
+   * are long over.
    */
-  synchronized boolean hasRoomForRead(UUID client) {
-    List<SpeculativeTransaction> reads = reads();
-    return reads.size() < READS_MAX
-        && reads.stream().filter(each -> each.key().client().equals(client)).count()
-            < READS_PER_CLIENT_MAX;
+  synchronized boolean makesRoomForRead(UUID client) {
+    List<SpeculativeTransaction> all = reads();
+    List<SpeculativeTransaction> own =
+        all.stream().filter(each -> each.key().client().equals(client)).toList();
+    if (all.size() < READS_MAX && own.size() < READS_PER_CLIENT_MAX) {
+      return true;
+    }
+    Optional<SpeculativeTransaction> unused =
+        (own.size() < READS_PER_CLIENT_MAX ? all : own)
+            .stream().filter(SpeculativeTransaction::isUnused).findFirst();
+    unused.ifPresent(this::endSoon);
+    return unused.isPresent();
+  }
+
+  /** Its steps fail, as of this version. A session repeats one that has come already. */
+  synchronized void refuseRead(TransactionKey key, long version) {
+    early.refuse(key, version);
   }
 
   private List<SpeculativeTransaction> reads() {

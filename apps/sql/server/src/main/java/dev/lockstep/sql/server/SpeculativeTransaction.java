@@ -155,7 +155,11 @@ final class SpeculativeTransaction {
   /** Whether one that only reads has had its snapshot for long enough. */
   boolean isStale(long now) {
     return now - begunNanos > EXPORT_NANOS_MAX
-        || now - renewedNanos > (answers == null ? UNUSED_NANOS_MAX : READ_NANOS_MAX);
+        || now - renewedNanos > (isUnused() ? UNUSED_NANOS_MAX : READ_NANOS_MAX);
+  }
+
+  boolean isUnused() {
+    return answers == null;
   }
 
   boolean isRunning() {

@@ -61,7 +61,11 @@ class ReadsTest {
   }
 
   private long begin(boolean ordered) throws RefusedException {
-    byte[] begin = new SqlCommand.BeginRead(READ, "").encode();
+    return begin(READ, ordered);
+  }
+
+  private long begin(long number, boolean ordered) throws RefusedException {
+    byte[] begin = new SqlCommand.BeginRead(number, "").encode();
     byte[] reply =
         ordered
             ? service.executeOrdered(begin, context())
@@ -71,11 +75,15 @@ class ReadsTest {
 
   /** What a step finds, and as of which version; null if the replica says nothing. */
   private SessionMessage.Answer count(int index) throws InterruptedException {
+    return count(READ, index);
+  }
+
+  private SessionMessage.Answer count(long number, int index) throws InterruptedException {
     SqlStep step = new SqlStep.Execute(SqlStatement.of("SELECT COUNT(*) FROM t"), List.of());
     service
         .speculation()
         .operation(
-            CLIENT, new SessionMessage.Operation(READ, 0, index, true, step), 100, answers::add);
+            CLIENT, new SessionMessage.Operation(number, 0, index, true, step), 100, answers::add);
     return answers.poll(index == 0 ? 20_000 : 2_000, TimeUnit.MILLISECONDS);
   }
 
@@ -104,6 +112,39 @@ class ReadsTest {
     service.speculation().end(CLIENT, READ);
     begin(true);
     assertThat(service.speculation().reads(new TransactionKey(CLIENT, READ), version)).isFalse();
+  }
+
+  /** How many are open differs between replicas, and a call whose replies differ may never end. */
+  @Test
+  void aReplicaWithoutRoomBeginsItLikeTheOthersAndRefusesItsSteps() throws Exception {
+    long version = fillUp();
+    for (long number = 100; number < 100 + Speculation.READS_PER_CLIENT_MAX; number++) {
+      count(number, 0);
+    }
+
+    assertThat(begin(true)).isEqualTo(version);
+
+    SessionMessage.Answer refusal = count(0);
+    assertThat(refusal.version()).isEqualTo(version);
+    assertThat(refusal.result().failureOrNull().sqlState()).isEqualTo("53300");
+  }
+
+  /** A replica that catches up begins many whose sessions are long gone. */
+  @Test
+  void thoseWithoutAStepGiveWay() throws Exception {
+    fillUp();
+
+    begin(true);
+
+    assertThat(count(0).result().failureOrNull()).isNull();
+  }
+
+  private long fillUp() throws RefusedException {
+    long version = 0;
+    for (long number = 100; number < 100 + Speculation.READS_PER_CLIENT_MAX; number++) {
+      version = begin(number, true);
+    }
+    return version;
   }
 
   @Test
