@@ -195,10 +195,7 @@ class RocksIndexTest {
     assertRange(null, null);
   }
 
-  @Test
-  void aDamagedTableIsRebuiltInTheMiddleOfAScan() throws Exception {
-    change(1_000);
-    List<Digest> checkpoint = checkpoint(store, 1);
+  private void damageATable() throws IOException {
     Path table =
         imageFiles().stream()
             .filter(each -> each.toString().endsWith(".sst"))
@@ -207,6 +204,26 @@ class RocksIndexTest {
     byte[] bytes = Files.readAllBytes(table);
     bytes[bytes.length / 2] ^= 1;
     Files.write(table, bytes);
+  }
+
+  @Test
+  void aRebuildThatLacksAPieceAsksForAStartWhichThenSeesTheLoss() throws Exception {
+    change(1_000);
+    List<Digest> checkpoint = checkpoint(store, 1);
+    damageATable();
+    restart(1, checkpoint);
+    pieces.release(Collections.nCopies(9, checkpoint.get(checkpoint.size() - 1)));
+
+    assertThatThrownBy(() -> assertRange(null, null))
+        .hasMessageContainingAll("the index cannot be rebuilt", "start the replica again");
+    assertThatThrownBy(() -> restart(1, checkpoint)).hasMessageStartingWith("there is no piece");
+  }
+
+  @Test
+  void aDamagedTableIsRebuiltInTheMiddleOfAScan() throws Exception {
+    change(1_000);
+    List<Digest> checkpoint = checkpoint(store, 1);
+    damageATable();
     restart(1, checkpoint);
     assertThat(applied).isZero();
     assertRange(null, null);

@@ -1,6 +1,7 @@
 package dev.lockstep.storage.rolling;
 
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.storage.LogException;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +26,7 @@ public final class HeapPieces implements Pieces {
   public synchronized byte[] get(Digest digest) throws IOException {
     byte[] piece = pieces.get(digest);
     if (piece == null) {
-      throw new IOException("there is no piece " + digest);
+      throw new LogException("there is no piece " + digest);
     }
     return piece;
   }

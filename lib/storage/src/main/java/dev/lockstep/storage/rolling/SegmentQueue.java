@@ -2,6 +2,7 @@ package dev.lockstep.storage.rolling;
 
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.storage.LogException;
 import dev.lockstep.storage.Scrub;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -41,7 +42,19 @@ public final class SegmentQueue {
     this.pieces = pieces;
     this.pieceBytes = pieceBytes;
     this.progress = progress;
-    guarded = new RebuildingIndex(index, () -> apply(segments));
+    guarded = new RebuildingIndex(index, this::refill);
+  }
+
+  private void refill() throws IOException {
+    try {
+      apply(segments);
+    } catch (LogException lostPiece) {
+      throw new LogException(
+          "the index cannot be rebuilt, because "
+              + lostPiece.getMessage()
+              + "; start the replica again, and it looks for another state",
+          lostPiece);
+    }
   }
 
   Index index() {
