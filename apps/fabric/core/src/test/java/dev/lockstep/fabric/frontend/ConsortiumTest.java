@@ -128,6 +128,7 @@ class ConsortiumTest {
     Await.until(
         "the new node has caught up",
         () -> directory().nodes().get(id).role() != Directory.Role.JOINING);
+    awaitGateway(id);
     if (!isLost) {
       assertThat(service.node(3).node().consortium().obstacles()).containsKey(CHANNEL);
       update(connection, organizations.update(peer.config(), next, approvers));
@@ -175,14 +176,12 @@ class ConsortiumTest {
     replace(0, 4, List.of(1, 2, 3), connection);
     service.node(0).node().replica().whenRetired().get(2, TimeUnit.MINUTES);
     service.stop(0);
-    awaitGateway(4);
     service.stop(1);
     ReplicaDirectory.openWithoutKeys(folder(0).resolve("replica-0")).retire();
     peer.awaitTraffic();
     replace(1, 5, List.of(2, 3, 4), connection);
     Await.until(
         "the view has followed", () -> FabricFolder.open(folder(3)).cluster().view().contains(5));
-    awaitGateway(5);
     service.stop(2); // from here on every quorum needs both new nodes
     peer.awaitTraffic();
     peer.close();
