@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ManagerApprovals;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,7 +72,7 @@ class RulesSwitchTest extends GroupTest {
       assertThat(older.run("replica @g/replica-0 --service kv").out())
           .contains("use the newer release");
       group.ok("up @g --service kv");
-      assertThat(rules()).isEqualTo(3);
+      assertThat(rules()).isEqualTo(RulesVersion.NEWEST);
       older.ok("kv @g put a 1");
       older.ok("kv @g quota 2MiB");
       group.ok("view @g replace 0");
