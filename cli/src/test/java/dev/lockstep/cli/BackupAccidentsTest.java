@@ -44,6 +44,10 @@ class BackupAccidentsTest extends KvGroupTest {
       group.ok("backup @g/replica-2 @other");
       assertThat(group.refused(RESTORE + "--survivors @b")).contains("same replica");
       restore += " --survivors @other";
+      String advice = group.ok(RESTORE + restore + " --dry-run");
+      String until = advice.replaceFirst("(?s).*( --until \\d+) leaves them out.*", "$1");
+      assertThat(group.ok(RESTORE + restore + until + " --dry-run"))
+          .doesNotContain("have voted up to");
     }
 
     String said = group.ok(RESTORE + restore);

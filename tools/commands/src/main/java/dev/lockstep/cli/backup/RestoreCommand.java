@@ -145,8 +145,6 @@ public final class RestoreCommand implements Callable<Integer> {
     ClusterDirectory target = ClusterDirectory.open(directory);
     if (joinCode != null && newGeneration) {
       throw new IOException("--join cannot be combined with --new-generation");
-    } else if (until != null && !survivors.isEmpty()) {
-      throw new IOException("--until cannot be combined with --survivors");
     }
     if (Provenance.followsUnknownRestore(saved, target)) {
       out.printf(
