@@ -86,7 +86,7 @@ public interface SqlSession extends AutoCloseable {
 
   /**
    * The level of the next transactions; {@link Isolation#SNAPSHOT} at first. A group without {@link
-   * Ability#COMMITTEE} always gives that one.
+   * dev.lockstep.sql.message.Ability#COMMITTEE} always gives that one.
    *
    * @throws SQLException {@code 0A000} if such a group is asked for {@link Isolation#SERIALIZABLE}
    */
@@ -99,7 +99,7 @@ public interface SqlSession extends AutoCloseable {
 
   /**
    * How long a statement waits for a lock before it fails with {@code 55P03}; 0, as at first, for
-   * no limit. Only with {@link Ability#COMMITTEE}.
+   * no limit. Only with {@link dev.lockstep.sql.message.Ability#COMMITTEE}.
    */
   default void setLockTimeoutMillis(int millis) {}
 
@@ -110,7 +110,7 @@ public interface SqlSession extends AutoCloseable {
 
   /**
    * From now on the session gets the notifications that transactions commit on a channel. Only with
-   * {@link Ability#COMMITTEE}.
+   * {@link dev.lockstep.sql.message.Ability#COMMITTEE}.
    */
   default void listen(String channel) throws SQLException {
     throw SqlErrors.exception("0A000", "this session gets no notifications");

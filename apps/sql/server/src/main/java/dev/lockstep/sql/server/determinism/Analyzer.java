@@ -330,7 +330,7 @@ public final class Analyzer {
 
   /**
    * The tables that a definition may change for transactions that are using them, as {@link
-   * RowLock}s name them.
+   * dev.lockstep.sql.server.engine.RowLock}s name them.
    */
   public Set<String> tablesChangedBy(String definition) throws RefusedSql {
     Tokens tokens = Tokens.of(definition);

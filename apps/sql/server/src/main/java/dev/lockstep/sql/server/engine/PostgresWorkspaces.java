@@ -7,7 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What {@link Ability#COMMITTEE} needs of a PostgreSQL database. Safe for any number of threads.
+ * What {@link dev.lockstep.sql.message.Ability#COMMITTEE} needs of a PostgreSQL database. Safe for
+ * any number of threads.
  */
 @NullMarked
 public final class PostgresWorkspaces {
