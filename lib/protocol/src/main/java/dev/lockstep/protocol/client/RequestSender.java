@@ -444,7 +444,9 @@ final class RequestSender {
       return;
     }
     for (Pending pending : underWay.values()) {
-      if (!pending.ballot.has(member) && !isHeldBack(pending)) {
+      // The replier may have sent only a digest, and lost the question for the whole result.
+      boolean isAwaited = !pending.ballot.has(member) || member == pending.replier % view.size();
+      if (isAwaited && !isHeldBack(pending)) {
         pending.resent = true;
         actions.send(replica, message(pending));
       }

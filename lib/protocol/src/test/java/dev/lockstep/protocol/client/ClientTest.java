@@ -500,6 +500,19 @@ class ClientTest {
     }
 
     @Test
+    void aLostQuestionForTheWholeResultIsRepeatedAtAReconnect() {
+      Request request = invoked(1);
+      ALL.forEach(replica -> harness.digestOnly(replica, request, "large"));
+      int asked = harness.receivers().get(0);
+      harness.requests();
+
+      ALL.forEach(harness.client::onReconnect);
+
+      assertThat(harness.receivers()).containsExactly(asked);
+      assertThat(harness.repliers()).containsExactly(asked);
+    }
+
+    @Test
     void wholeResultOfTheMinorityIsNotTaken() {
       Request request = invoked(1);
       harness.executed(3, request, "lie");
