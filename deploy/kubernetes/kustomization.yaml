@@ -6,4 +6,4 @@ resources:
 images:
   - name: lockstep
     newName: registry.example/lockstep
-    newTag: 0.6.0-SNAPSHOT
+    newTag: 0.7.0-SNAPSHOT

@@ -13,7 +13,7 @@
     <!-- Methods with several parameters are called by their names. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <lockstep.version>0.6.0-SNAPSHOT</lockstep.version>
+    <lockstep.version>0.7.0-SNAPSHOT</lockstep.version>
   </properties>
 
   <dependencies>

@@ -17,7 +17,7 @@
 
   <properties>
     <java.version>17</java.version>
-    <lockstep.version>0.6.0-SNAPSHOT</lockstep.version>
+    <lockstep.version>0.7.0-SNAPSHOT</lockstep.version>
   </properties>
 
   <dependencies>

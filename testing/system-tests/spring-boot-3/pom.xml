@@ -14,7 +14,7 @@
 
   <groupId>dev.lockstep</groupId>
   <artifactId>lockstep-spring-boot-3-test</artifactId>
-  <version>0.6.0-SNAPSHOT</version>
+  <version>0.7.0-SNAPSHOT</version>
   <name>Lockstep under Spring Boot 3</name>
 
   <properties>

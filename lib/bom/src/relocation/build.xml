@@ -22,5 +22,6 @@
     <relocate from="0.1.0-SNAPSHOT"/>
     <relocate from="0.4.0-SNAPSHOT"/>
     <relocate from="0.5.0-SNAPSHOT"/>
+    <relocate from="0.6.0-SNAPSHOT"/>
   </target>
 </project>
