@@ -17,7 +17,6 @@ import dev.lockstep.replica.ServiceWork.Executed;
 import dev.lockstep.replica.ServiceWork.Query;
 import dev.lockstep.replica.ServiceWork.Result;
 import dev.lockstep.replica.ServiceWork.Work;
-import dev.lockstep.storage.Environment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +77,7 @@ class QuickServiceTest {
     }
   }
 
+  private final StillEnvironment environment = new StillEnvironment();
   private final Chain service = new Chain(true);
   private final BlockingQueue<Result> done = new LinkedBlockingQueue<>();
   private final List<ServiceExecutor> started = new ArrayList<>();
@@ -92,10 +92,11 @@ class QuickServiceTest {
             replier,
             1 << 24,
             new ReplicaCounters(0),
-            Environment.SYSTEM,
+            environment,
             done::addAll,
             why -> {});
     made.start();
+    environment.awaitIdle();
     started.add(made);
     return made;
   }
@@ -215,12 +216,10 @@ class QuickServiceTest {
   void theLoopExecutesAgainWhenTheThreadIsThrough() throws InterruptedException {
     executor.submit(List.of(read(0)));
     results(1);
-    for (long instance = 1; service.threads.indexOf("L") < 0; instance++) {
-      assertThat(instance).isLessThan(10_000);
-      Thread.sleep(1);
-      executor.submit(List.of(one(instance, 0)));
-      results(1);
-    }
+    environment.awaitIdle();
+    executor.submit(List.of(one(1, 0)));
+    results(1);
+    assertThat(service.threads).hasToString("TL");
   }
 
   @Test
@@ -251,6 +250,7 @@ class QuickServiceTest {
       executor.submit(batches.subList(i, i + 1));
       executor.submit(batches.subList(i + 1, i + 4));
       got.addAll(results(4));
+      environment.awaitIdle();
     }
 
     assertThat(got).isEqualTo(wanted);
