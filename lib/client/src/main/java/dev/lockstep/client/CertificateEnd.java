@@ -12,29 +12,31 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 final class CertificateEnd {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateEnd.class);
-  private static final String REMEDY =
-      "'lockstep client-cert DIR NAME --renew' renews it, and the client must then be restarted";
 
   private final Instant end;
+  private final String remedy;
 
   CertificateEnd(ClusterConfig cluster, ClientCredentials credentials) {
     end =
         cluster.tls() && !cluster.isOpen()
-            ? credentials.certificate().getNotAfter().toInstant()
+            ? cluster.trust().endOf(credentials.certificate())
             : Instant.MAX;
+    remedy =
+        CertificateWatch.remedy(credentials.certificate(), end)
+            + ", and the client must then be restarted";
   }
 
   /** Logs a warning if the end is near or past. */
   void warn() {
     if (Instant.now().plus(CertificateWatch.NOTICE).isAfter(end)) {
-      LOG.warn("{}", explain("this client's certificate expires at " + end + "; " + REMEDY));
+      LOG.warn("{}", explain("this client's certificate expires at " + end + "; " + remedy));
     }
   }
 
   /** The reason for a failure: the expiry if the end is past, and otherwise the given one. */
   String explain(String otherwise) {
     return Instant.now().isAfter(end)
-        ? "this client's certificate expired at " + end + "; " + REMEDY
+        ? "this client's certificate expired at " + end + "; " + remedy
         : otherwise;
   }
 }

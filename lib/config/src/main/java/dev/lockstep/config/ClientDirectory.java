@@ -69,12 +69,17 @@ public record ClientDirectory(
     }
     if (!cluster.isOpen()
         && !cluster.trust().isClient(new X509Certificate[] {credentials.certificate()})) {
-      Instant end = credentials.certificate().getNotAfter().toInstant();
+      Instant end = cluster.trust().endOf(credentials.certificate());
+      boolean withAuthority = end.isBefore(credentials.certificate().getNotAfter().toInstant());
       throw new ConfigException(
           path
               + " holds a certificate that "
               + (end.isBefore(Instant.now())
-                  ? "expired at " + end
+                  ? "expired at "
+                      + end
+                      + (withAuthority
+                          ? " with its authority; add another with 'lockstep client-authority'"
+                          : "")
                   : "the client authority of "
                       + read.cluster()
                       + " did not issue, or that is not valid yet")

@@ -105,7 +105,7 @@ public final class Clients {
     }
     if (!isAdmitted(directory, temporary)) {
       throw new ConfigException(
-          "the client authority is revoked; make a new one with 'lockstep client-authority'");
+          "the client authority is revoked or has expired; make a new one with 'lockstep client-authority'");
     }
     return new ClientDirectory(
         directory.path(),

@@ -16,6 +16,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -405,6 +406,14 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
     if (!cluster.clientAuthorities().contains(authority.certificate())) {
       throw new ConfigException(
           path.resolve(AUTHORITY) + " is not a client authority of " + clusterFile());
+    }
+    Instant end = authority.certificate().getNotAfter().toInstant();
+    if (end.isBefore(Instant.now())) {
+      throw new ConfigException(
+          path.resolve(AUTHORITY)
+              + " expired at "
+              + end
+              + "; make a new authority with 'lockstep client-authority'");
     }
     return authority;
   }

@@ -5,11 +5,14 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Tells who is at the other end of a TLS connection, once the handshake has shown that it holds the
@@ -78,7 +81,7 @@ public final class ClusterTrust {
 
   /**
    * Whether whoever shows these certificates is a client: it holds a P-256 key and, unless the
-   * cluster is open to everybody, an authority has certified it and the certificate is in force.
+   * cluster is open to everybody, an authority has certified it and both certificates are in force.
    *
    * @param chain the client's own certificate first; the others are not needed
    */
@@ -93,9 +96,31 @@ public final class ClusterTrust {
         return true;
       }
       own.checkValidity();
-      return isForClients(own)
-          && authorities.stream().anyMatch(each -> !isRevoked(each) && hasSigned(each, own));
+      return isForClients(own) && issuersOf(own).anyMatch(ClusterTrust::isInForce);
     } catch (GeneralSecurityException | RuntimeException e) {
+      return false;
+    }
+  }
+
+  /** When this client's certificate ends, or that of its authority if that is earlier. */
+  public Instant endOf(X509Certificate client) {
+    Instant own = client.getNotAfter().toInstant();
+    return issuersOf(client)
+        .map(each -> each.getNotAfter().toInstant())
+        .max(Comparator.naturalOrder())
+        .filter(end -> end.isBefore(own))
+        .orElse(own);
+  }
+
+  private Stream<X509Certificate> issuersOf(X509Certificate client) {
+    return authorities.stream().filter(each -> !isRevoked(each) && hasSigned(each, client));
+  }
+
+  private static boolean isInForce(X509Certificate certificate) {
+    try {
+      certificate.checkValidity();
+      return true;
+    } catch (GeneralSecurityException e) {
       return false;
     }
   }

@@ -78,6 +78,24 @@ class ClusterTrustTest {
   }
 
   @Test
+  void aClientEndsWithItsAuthority() {
+    KeyPair keys = KeyPairs.p256();
+    ClientAuthority ended =
+        new ClientAuthority(
+            keys.getPrivate(),
+            X509Issuer.client("ended", keys.getPublic(), authority, Duration.ofSeconds(-1)));
+    X509Certificate alice = ended.issue(CLUSTER, "alice").certificate();
+    X509Certificate bob = authority.issue(CLUSTER, "bob", Duration.ofDays(1)).certificate();
+    ClusterTrust both =
+        new ClusterTrust(pins, List.of(ended.certificate(), authority.certificate()));
+
+    assertThat(both.isClient(new X509Certificate[] {alice})).isFalse();
+    assertThat(both.endOf(alice)).isEqualTo(ended.certificate().getNotAfter().toInstant());
+    assertThat(both.isClient(new X509Certificate[] {bob})).isTrue();
+    assertThat(both.endOf(bob)).isEqualTo(bob.getNotAfter().toInstant());
+  }
+
+  @Test
   void anOpenClusterTakesAnyP256Key() {
     ClusterTrust open = new ClusterTrust(pins, List.of());
     X509Certificate stranger = ClientCredentials.selfSigned("stranger").certificate();

@@ -27,11 +27,19 @@ public final class CertificateWatch {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
   private static final int MAX_NAMED = 3;
 
-  /** A connection with the certificate that it showed. */
-  record Shown(ClientId client, X509Certificate certificate, Runnable close) {
-    Instant end() {
-      return certificate.getNotAfter().toInstant();
-    }
+  /**
+   * A connection with the certificate that it showed.
+   *
+   * @param end see {@link Trust#endOf}
+   */
+  record Shown(ClientId client, X509Certificate certificate, Instant end, Runnable close) {}
+
+  /** What to do about a certificate with this {@linkplain Trust#endOf end}. */
+  public static String remedy(X509Certificate certificate, Instant end) {
+    return (end.isBefore(certificate.getNotAfter().toInstant())
+            ? "its authority ends then, so add another with 'lockstep client-authority'; "
+            : "")
+        + "'lockstep client-cert DIR NAME --renew' renews it";
   }
 
   private final String owner;
@@ -103,14 +111,15 @@ public final class CertificateWatch {
         .sorted(Comparator.comparing(Shown::end))
         .map(
             each ->
-                "the certificate of client %s (%s) expires at %s; 'lockstep client-cert DIR NAME --renew' renews it"
+                "the certificate of client %s (%s) expires at %s; %s"
                     .formatted(
                         each.client,
                         each.certificate
                             .getSubjectX500Principal()
                             .getName()
                             .replaceAll("\\p{Cc}", "?"),
-                        each.end()))
+                        each.end(),
+                        remedy(each.certificate, each.end)))
         .distinct()
         .limit(MAX_NAMED)
         .toList();

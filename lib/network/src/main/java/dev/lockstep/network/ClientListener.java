@@ -12,6 +12,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -133,7 +134,10 @@ public final class ClientListener implements AutoCloseable {
                     .map(
                         each ->
                             new CertificateWatch.Shown(
-                                each.client, each.certificateOrNull, each::end)));
+                                each.client,
+                                each.certificateOrNull,
+                                each.certificateEnd(),
+                                each::end)));
     Tls tls = null;
     if (config.tls == null) {
       LOG.warn(
@@ -231,6 +235,7 @@ public final class ClientListener implements AutoCloseable {
     private final Connection connection;
     private final X509Certificate certificateOrNull;
     private final PartialRequests.Account partial;
+    private volatile Instant certificateEnd;
     private Object attachment;
     private volatile Place place;
 
@@ -243,6 +248,14 @@ public final class ClientListener implements AutoCloseable {
       this.place = place;
       partial = partials.new Account(client, this::evict);
       certificateOrNull = Tls.peerCertificateOrNull(connection.channel());
+    }
+
+    /** Found at the first look, which keeps that work out of a burst of connections. */
+    private Instant certificateEnd() {
+      if (certificateEnd == null) {
+        certificateEnd = config.trust.endOf(certificateOrNull);
+      }
+      return certificateEnd;
     }
 
     private void evict() {

@@ -2,6 +2,7 @@ package dev.lockstep.network;
 
 import dev.lockstep.protocol.message.ClientId;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 
 /**
  * Which replica has which TLS key, and who may be a client. Called on event loops, so it must
@@ -21,6 +22,11 @@ public interface Trust {
    * has been verified. An open cluster takes any.
    */
   boolean isClient(X509Certificate[] chain);
+
+  /** When a client with this certificate is no longer admitted. May check a signature. */
+  default Instant endOf(X509Certificate client) {
+    return client.getNotAfter().toInstant();
+  }
 
   /** Whether this client may not connect any more, whatever its certificate says. */
   default boolean isRevoked(ClientId client) {

@@ -17,6 +17,7 @@ import dev.lockstep.protocol.message.ClientId;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.IntSupplier;
 
@@ -78,6 +79,11 @@ final class ReplicaNetwork {
       @Override
       public boolean isClient(X509Certificate[] chain) {
         return of.isClient(chain);
+      }
+
+      @Override
+      public Instant endOf(X509Certificate client) {
+        return of.endOf(client);
       }
 
       @Override

@@ -19,6 +19,7 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -158,6 +159,11 @@ final class SessionPort implements AutoCloseable {
     @Override
     public boolean isClient(X509Certificate[] chain) {
       return trust.isClient(chain);
+    }
+
+    @Override
+    public Instant endOf(X509Certificate client) {
+      return trust.endOf(client);
     }
 
     @Override
