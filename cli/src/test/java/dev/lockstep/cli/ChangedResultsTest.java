@@ -69,12 +69,12 @@ class ChangedResultsTest extends GroupTest {
   }
 
   @Test
-  void unchangedCodeStartsWithOtherReplies() throws Exception {
+  void unchangedCodeWithOtherRepliesNeedsConsent() throws Exception {
     group.init("--replicas 1");
     Shop.start(group, "reply += System.nanoTime();");
     group.copy("v1", "moved");
-    group.ok("roll @g --classpath @moved");
-    assertThat(group.ok("status @g")).contains("other replies", "not deterministic");
+    assertThat(group.refused("roll @g --classpath @moved"))
+        .contains("other replies", "not deterministic", "--accept-changed-results");
   }
 
   @Test

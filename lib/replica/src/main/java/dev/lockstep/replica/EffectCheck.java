@@ -2,7 +2,6 @@ package dev.lockstep.replica;
 
 import dev.lockstep.api.Attesting;
 import dev.lockstep.api.Executable;
-import dev.lockstep.api.StoredValues;
 import dev.lockstep.gate.ServiceGate;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.EffectDigest;
@@ -182,13 +181,10 @@ final class EffectCheck {
 
   /**
    * A fingerprint does not show everything, such as the JDK or an embedded service's libraries. So
-   * no start changes stored data unasked, unless that data is known to be wrong already.
+   * no start changes the past unasked, unless this replica's past is known to be wrong already.
    */
-  private boolean mustBeKept(List<String> differing) {
-    Executable own = ServiceReplica.innermost(service);
-    return divergedAt == 0
-        && !ServiceGate.isBuiltIn(own.getClass())
-        && (own instanceof StoredValues || differing.contains("writes"));
+  private boolean mustBeKept() {
+    return divergedAt == 0 && !ServiceGate.isBuiltIn(ServiceReplica.innermost(service).getClass());
   }
 
   private void warn(String finding) {
@@ -219,7 +215,7 @@ final class EffectCheck {
             + String.join(" and ", differing)
             + " than at its first execution";
     boolean isSigned = before.signed() && (!signsOnlyReplies || differing.contains("replies"));
-    if (before.isFrom(code) && !mustBeKept(differing)) {
+    if (before.isFrom(code) && !mustBeKept()) {
       warn(finding);
     } else if (isSigned || !acceptsChanges) {
       throw stop(

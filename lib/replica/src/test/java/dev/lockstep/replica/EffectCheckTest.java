@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.example.Moody;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,11 +85,11 @@ class EffectCheckTest {
         instance, time, Digest.ZERO, 0, 0, List.of(new Delivery.Command(0, client, 1, 1, request)));
   }
 
-  private EffectCheck run(First service) throws Exception {
+  private EffectCheck run(Service service) throws Exception {
     return run(service, new ServiceWork.Batch(delivery(1, 1)));
   }
 
-  private EffectCheck run(First service, ServiceWork.Work... work) throws Exception {
+  private EffectCheck run(Service service, ServiceWork.Work... work) throws Exception {
     heard.clear();
     try (EffectFiles files = EffectFiles.open(data)) {
       EffectCheck check =
@@ -143,7 +144,7 @@ class EffectCheckTest {
   }
 
   @Test
-  void codeThatOnceGaveTheRecordedEffectsIsOnlyReported() throws Exception {
+  void lockstepsOwnCodeThatOnceGaveTheRecordedEffectsIsOnlyReported() throws Exception {
     First first = new First();
     Second second = new Second();
     first.reply = second.reply;
@@ -154,6 +155,14 @@ class EffectCheckTest {
       assertThat(run(service).differences()).isOne();
       assertExecuted();
     }
+  }
+
+  @Test
+  void otherRepliesOfAUsersUnchangedCodeStopIt() throws Exception {
+    Moody service = new Moody();
+    run(service);
+    run(service);
+    assertStopped("replies");
   }
 
   @Test
