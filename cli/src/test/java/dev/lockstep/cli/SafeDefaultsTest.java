@@ -2,10 +2,6 @@ package dev.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.api.MessageContext;
-import dev.lockstep.api.Service;
-import dev.lockstep.api.Snapshot;
-import dev.lockstep.api.StateSize;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.config.ClusterDirectory;
@@ -13,10 +9,9 @@ import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.services.kv.KeyValueService;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.util.List;
-import java.util.OptionalLong;
+import org.example.Boundless;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,37 +43,6 @@ class SafeDefaultsTest extends GroupTest {
     Commands.Output started = group.run("up @g --service kv");
     assertThat(started.code()).isNotZero();
     assertThat(started.out()).contains("-Xmx", "--heap");
-  }
-
-  /** Has a quota of its own, which {@code init --heap} cannot lower. */
-  public static final class Boundless implements Service, StateSize {
-    @Override
-    public byte[] executeOrdered(byte[] command, MessageContext context) {
-      return command;
-    }
-
-    @Override
-    public byte[] executeUnordered(byte[] command, MessageContext context) {
-      return command;
-    }
-
-    @Override
-    public Snapshot snapshot() {
-      return out -> {};
-    }
-
-    @Override
-    public void restore(InputStream in) {}
-
-    @Override
-    public long stateBytes() {
-      return 0;
-    }
-
-    @Override
-    public OptionalLong quotaBytes() {
-      return OptionalLong.of(1L << 50);
-    }
   }
 
   @Test

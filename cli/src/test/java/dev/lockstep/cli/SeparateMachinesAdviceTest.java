@@ -14,24 +14,23 @@ import org.junit.jupiter.api.Test;
 /** What the commands tell an operator whose folder holds only a part of the group. */
 @Tag("integration")
 class SeparateMachinesAdviceTest extends GroupTest {
-  private static final String WARNING = "default service map";
 
   @Test
-  void theDefaultServiceIsNamedIfOtherMachinesMayRunAnother() throws Exception {
+  void aServiceMustBeNamedOnceIfOtherMachinesMayRunAnother() throws Exception {
     group.init("");
-    group.moveToMachine(0, "forgot");
-    group.moveToMachine(1, "chose");
+    group.moveToMachine(0, "m");
 
-    assertThat(group.ok("up @forgot")).contains(WARNING, "--service", "repair");
-    assertThat(group.ok("up @chose --service map")).doesNotContain(WARNING);
-    group.ok("down @forgot");
-    assertThat(group.ok("up @forgot --service kv --change-service")).doesNotContain(WARNING);
+    assertThat(group.refused("up @m")).contains("other machines", "--service");
+    group.ok("up @m --service map");
+    group.ok("down @m");
+    group.ok("up @m");
   }
 
   @Test
-  void aWholeGroupGetsTheDefaultServiceWithoutAWarning() {
+  void aWholeGroupGetsTheDefaultService() {
     group.init("--replicas 1");
-    assertThat(group.ok("up @g")).doesNotContain(WARNING);
+    group.ok("up @g");
+    assertThat(group.path("g/replica-0/data/service.yaml")).content().contains("map");
   }
 
   @Test
@@ -107,8 +106,8 @@ class SeparateMachinesAdviceTest extends GroupTest {
   }
 
   @Test
-  void unusedCopiesOfOtherMachinesReplicasDoNotSilenceTheWarning() {
+  void unusedCopiesOfOtherMachinesReplicasMakeNoWholeGroup() {
     group.init("--host-list 127.0.0.1,127.0.0.2");
-    assertThat(group.run("up @g --timeout 1").out()).contains(WARNING);
+    assertThat(group.refused("up @g")).contains("other machines");
   }
 }

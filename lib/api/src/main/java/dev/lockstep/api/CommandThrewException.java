@@ -4,8 +4,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The service threw while it executed the command. The outcome is {@link Outcome#EXECUTED}: what
- * the command changed before it threw stays changed. Only callers that ask for it get this
- * exception; others get an empty reply.
+ * the command changed before it threw stays changed, unless the service undoes it.
  */
 @NullMarked
 public class CommandThrewException extends InvocationException {

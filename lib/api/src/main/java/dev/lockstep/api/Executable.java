@@ -6,8 +6,7 @@ package dev.lockstep.api;
  *
  * <p>All calls, ordered and unordered, come from one thread, unless the service {@linkplain
  * SingleExecutable#isQuick is quick}. An exception that a service throws is a result like any
- * other, as long as it is deterministic: the command counts as executed, and the client is answered
- * with an empty reply, or a {@link CommandThrewException} if it asked for that. A service should
- * rather encode its errors in its replies.
+ * other, as long as it is deterministic: the command counts as executed, and its call fails with a
+ * {@link CommandThrewException}. A service should rather encode its errors in its replies.
  */
 public sealed interface Executable permits SingleExecutable, BatchExecutable {}

@@ -1,5 +1,7 @@
 package dev.lockstep.api;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 
@@ -16,6 +18,8 @@ public final class MessageContext {
   private final int position;
   private boolean timeRead;
   private boolean markedAsRead;
+  private Throwable thrown;
+  private List<TimerFailure> timerFailures;
 
   /**
    * Made by replicas, and by tests of services.
@@ -185,7 +189,38 @@ public final class MessageContext {
    * chose their seed: good for sampling and identifiers, not for secrets or lotteries.
    */
   public Random random() {
-    return new Random(batch.nonceSeed() ^ (position + 1) * 0x9E3779B97F4A7C15L);
+    return ExecutionRule.HASHED_RANDOM.holdsIn(this)
+        ? new HashedRandom(batch, position)
+        : new Random(batch.nonceSeed() ^ (position + 1) * 0x9E3779B97F4A7C15L);
+  }
+
+  /**
+   * For a {@link ServiceWrapper} that has caught an exception of its service. The replica reports
+   * it as if the command had thrown it.
+   */
+  public void markAsThrown(Throwable exception) {
+    thrown = exception;
+  }
+
+  /** What {@link #markAsThrown} was given, or null. */
+  public Throwable thrownOrNull() {
+    return thrown;
+  }
+
+  /**
+   * Reports a timer whose action was undone. It has no caller, so the replica tells its operator,
+   * in the log, the metrics and the status.
+   */
+  public void report(TimerFailure failure) {
+    if (timerFailures == null) {
+      timerFailures = new ArrayList<>();
+    }
+    timerFailures.add(failure);
+  }
+
+  /** What {@link #report} was given, in its order. For replicas. */
+  public List<TimerFailure> timerFailures() {
+    return timerFailures == null ? List.of() : timerFailures;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.lockstep.api;
 
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 
@@ -23,6 +24,20 @@ public interface StateSize {
    * on all replicas. The replica calls this before it restores or executes anything.
    */
   default void setFirstQuota(long bytes) {}
+
+  /**
+   * Gives the service the check of the managers' approval of another quota. The replica calls this
+   * before {@link #setFirstQuota}.
+   */
+  default void setQuotaApprovals(ManagedService.Approvals approvals) {}
+
+  /**
+   * The first byte of the commands with which {@code lockstep quota} reads and sets the quota, or
+   * empty if the service has no such commands. Lockstep's base classes implement it.
+   */
+  default OptionalInt quotaFormat() {
+    return OptionalInt.empty();
+  }
 
   /**
    * Whether the service would now free space for a write by itself, so that its quota refuses none.

@@ -108,7 +108,8 @@ final class Call extends Invocation {
   void complete() {
     boolean executed = status == ClientResult.Status.EXECUTED;
     // A replier may have made a reply of the failure.
-    if (executed && thrownClass != null && isReplyEmpty() && session.reportsExceptions()) {
+    if (thrownClass != null
+        && (executed ? isReplyEmpty() : status == ClientResult.Status.FORGOTTEN)) {
       fail(new CommandThrewException(thrownClass));
     } else if (executed) {
       future.complete(result);
@@ -146,7 +147,7 @@ final class Call extends Invocation {
           new InvocationException(
               Outcome.EXECUTED,
               "the operation was executed, but its result is not available: it is too"
-                  + " large, too old, or differs between replicas");
+                  + " large, too old, or differs between replicas, or the service threw");
       case CONFLICT ->
           new InvocationException(
               Outcome.NOT_EXECUTED,

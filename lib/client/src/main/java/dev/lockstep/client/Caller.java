@@ -42,28 +42,20 @@ public abstract sealed class Caller implements Invoker
     if (timeout.compareTo(Duration.ofMillis(1)) < 0) {
       throw new IllegalArgumentException("a timeout is " + timeout + " but must be at least 1 ms");
     }
-    return new Hurried(this, TimeUnit.MICROSECONDS.convert(timeout), reportsExceptions());
+    return new Hurried(this, TimeUnit.MICROSECONDS.convert(timeout));
   }
 
   /**
-   * The same session, where a call whose command threw fails with a {@link
-   * dev.lockstep.api.CommandThrewException} instead of returning an empty reply.
-   *
-   * <p>It takes f+1 replicas to report an exception, so faulty ones can neither invent nor hide
-   * one. A replica of release 1e4b0723 reports none, nor does one that got the reply from a
-   * checkpoint. If those and the faulty ones are more than f, the call may return the empty reply.
+   * This caller: each call whose command threw fails with a {@link
+   * dev.lockstep.api.CommandThrewException}.
    */
   public Caller reportingExceptions() {
-    return new Hurried(this, timeoutMicros(), true);
+    return this;
   }
 
   @Override
   public boolean keepsIdempotencyKeys() {
     return proxy().view().rulesVersion() >= RulesVersion.THIRD;
-  }
-
-  boolean reportsExceptions() {
-    return false;
   }
 
   @Override

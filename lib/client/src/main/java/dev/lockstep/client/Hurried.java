@@ -2,14 +2,12 @@ package dev.lockstep.client;
 
 import dev.lockstep.protocol.client.Lane;
 
-/** A session whose calls have another timeout, or report exceptions. */
+/** A session whose calls have another timeout. */
 final class Hurried extends Caller {
   private final Caller session;
   private final long timeoutMicros;
-  private final boolean reportsExceptions;
 
-  Hurried(Caller session, long timeoutMicros, boolean reportsExceptions) {
-    this.reportsExceptions = reportsExceptions;
+  Hurried(Caller session, long timeoutMicros) {
     this.session = session;
     this.timeoutMicros = timeoutMicros;
   }
@@ -27,11 +25,6 @@ final class Hurried extends Caller {
   @Override
   boolean isOver() {
     return session.isOver();
-  }
-
-  @Override
-  boolean reportsExceptions() {
-    return reportsExceptions;
   }
 
   @Override

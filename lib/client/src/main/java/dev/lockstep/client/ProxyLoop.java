@@ -415,13 +415,15 @@ final class ProxyLoop implements ClientActions, LinkHandler, ContactClient.Host 
   @Override
   public void completed(long id, ClientResult result) {
     Map<Integer, String> thrown = exceptions.finish(id, QUORUMS.oneCorrect(client.view()));
-    if (!thrown.isEmpty() && result.status() == ClientResult.Status.EXECUTED) {
+    if (!thrown.isEmpty()) {
       List<Invocation> calls = bundler.callsOf(id);
       for (int i = 0; i < calls.size(); i++) {
         ((Call) calls.get(i)).thrownClass = thrown.get(i);
       }
     }
-    bundler.onCompleted(id, result);
+    // A read that threw when it was ordered would throw again.
+    bundler.onCompleted(
+        id, thrown.isEmpty() ? result : new ClientResult(result.status(), result.value()));
   }
 
   /** The caller is to be told; returns why the call has ended, or null. */

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -365,7 +366,8 @@ public record ClusterConfig(
   /**
    * Puts a new cluster together. Unless told otherwise it is Byzantine, tolerates as many faults as
    * its members allow, has a window of 8, vouched requests, and a checkpoint every 10,000
-   * instances. Not thread-safe.
+   * instances. It runs under the newest rules, with a state quota of a quarter of this JVM's heap.
+   * Not thread-safe.
    */
   public static final class Builder {
     private static final int DEFAULT_WINDOW = 8;
@@ -381,11 +383,14 @@ public record ClusterConfig(
     private long checkpointPeriod = DEFAULT_CHECKPOINT_PERIOD;
     private boolean tls = true;
     private X509Certificate authority;
-    private View.Managers managers = View.Managers.NOBODY;
+    private boolean isOpen;
+    private View.Managers managers;
+    private View.Managers managerOfKeys = View.Managers.NOBODY;
 
     private Builder(String name) {
       this.name = name;
-      rulesVersion(RulesVersion.SECOND);
+      rulesVersion(RulesVersion.NEWEST);
+      quota(Runtime.getRuntime().maxMemory() / ReservedParameters.HEAP_PER_QUOTA >> 20 << 20);
     }
 
     /** Byzantine, or crash. */
@@ -437,10 +442,20 @@ public record ClusterConfig(
       return this;
     }
 
-    /** The {@link RulesVersion}: 2 by default, or 1 for replicas of earlier releases. */
+    /**
+     * The first state quota. A quarter of the smallest replica's heap is safe.
+     *
+     * @param bytes 0 for none
+     */
+    public Builder quota(long bytes) {
+      parameters.compute(ReservedParameters.QUOTA, (key, old) -> bytes == 0 ? null : "" + bytes);
+      return this;
+    }
+
+    /** The {@link RulesVersion}: the newest by default. Version 1 has no first quota. */
     public Builder rulesVersion(int version) {
       ReservedParameters.setRulesVersion(parameters, version);
-      return this;
+      return version == RulesVersion.FIRST ? quota(0) : this;
     }
 
     /** Whether connections are protected. */
@@ -451,7 +466,7 @@ public record ClusterConfig(
 
     /** Lets in this authority's clients only. */
     public Builder clientAuthority(X509Certificate certificate) {
-      authority = certificate;
+      authority = Objects.requireNonNull(certificate, "certificate");
       return this;
     }
 
@@ -477,7 +492,7 @@ public record ClusterConfig(
     /** Adds all replicas of these keys on the loopback interface, at ports that follow later. */
     public Builder local(ClusterKeys keys) {
       keys.replicas().forEach(credentials -> replica(credentials, "127.0.0.1", 0, 0));
-      return clientAuthority(keys.authority().certificate());
+      return ownedBy(keys);
     }
 
     /**
@@ -490,10 +505,18 @@ public record ClusterConfig(
       for (int i = 0; i < hosts.size(); i++) {
         replica(keys.replicas().get(i), hosts.get(i), ports.get(i), ports.get(i) + 1);
       }
+      return ownedBy(keys);
+    }
+
+    private Builder ownedBy(ClusterKeys keys) {
+      managerOfKeys = new View.Managers(List.of(keys.manager().publicKey()), 1);
       return clientAuthority(keys.authority().certificate());
     }
 
-    /** These keys change the group while it runs, if so many of them agree. */
+    /**
+     * These keys change the group while it runs, if so many of them agree. By default it is the
+     * manager of the keys that {@link #hosts} or {@link #local} was given.
+     */
     public Builder managers(List<ManagerKey> keys, int needed) {
       managers = new View.Managers(keys.stream().map(ManagerKey::publicKey).toList(), needed);
       return this;
@@ -508,6 +531,7 @@ public record ClusterConfig(
     /** Lets in everybody. */
     public Builder open() {
       authority = null;
+      isOpen = true;
       return this;
     }
 
@@ -517,6 +541,9 @@ public record ClusterConfig(
      * @throws IllegalArgumentException with a sentence that says what does not hold together
      */
     public ClusterConfig build() {
+      Rule.require(
+          authority != null || isOpen,
+          "the group has no client authority; name one with clientAuthority(), or admit everybody with open()");
       byte[] id = new byte[ID_BYTES];
       new SecureRandom().nextBytes(id);
       return new ClusterConfig(
@@ -531,7 +558,7 @@ public record ClusterConfig(
           authority == null ? List.of() : List.of(authority),
           members,
           List.of(),
-          managers,
+          managers == null ? managerOfKeys : managers,
           List.of(),
           false,
           parameters);

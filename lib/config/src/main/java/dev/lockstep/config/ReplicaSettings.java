@@ -143,9 +143,13 @@ public record ReplicaSettings(
     this(id, data, bind, adminHost, adminPort, durability, timing, budgets, RevokedClients.NONE);
   }
 
-  /** Begins with the settings of an {@link #embedded} replica. */
+  /**
+   * Begins the settings of a replica on the loopback interface, without an admin endpoint. The
+   * program must choose {@link ReplicaSettingsBuilder#data} or {@link
+   * ReplicaSettingsBuilder#inMemory}.
+   */
   public static ReplicaSettingsBuilder builder(int id) {
-    return embedded(id).toBuilder();
+    return embedded(id).toBuilder().withoutStorage();
   }
 
   /** Begins with these settings. */

@@ -13,6 +13,7 @@ public final class ReplicaSettingsBuilder {
   private final int id;
   private final RevokedClients revoked;
   private Optional<Path> data;
+  private boolean hasStorage = true;
   private Durability durability;
   private String bind;
   private String adminHost;
@@ -50,10 +51,30 @@ public final class ReplicaSettingsBuilder {
     stuckAfter = from.stuckAfter();
   }
 
+  /** Leaves the choice between a folder and memory to the program. */
+  ReplicaSettingsBuilder withoutStorage() {
+    hasStorage = false;
+    return this;
+  }
+
+  /** Keeps the log and the checkpoints in this folder, and syncs each vote. */
+  public ReplicaSettingsBuilder data(Path folder) {
+    return data(folder, Durability.DURABLE);
+  }
+
   /** Keeps the log and the checkpoints in this folder. */
   public ReplicaSettingsBuilder data(Path folder, Durability mode) {
     data = Optional.of(folder);
     durability = mode;
+    hasStorage = true;
+    return this;
+  }
+
+  /** Keeps nothing on disk. The state is lost when all replicas stop. */
+  public ReplicaSettingsBuilder inMemory() {
+    data = Optional.empty();
+    durability = Durability.MEMORY;
+    hasStorage = true;
     return this;
   }
 
@@ -147,6 +168,9 @@ public final class ReplicaSettingsBuilder {
    * @throws IllegalArgumentException with a sentence if a value is out of range
    */
   public ReplicaSettings build() {
+    Rule.require(
+        hasStorage,
+        "the replica has no place for its data; give it a folder with data(), or call inMemory()");
     return new ReplicaSettings(
         id,
         data,

@@ -44,6 +44,9 @@ public final class ReservedParameters {
   /** The value of {@link #QUOTA} that {@code init} gives if it does not know the heap. */
   public static final long QUOTA_FOR_ANY_HEAP = 16 << 20;
 
+  /** A state quota is this part of the heap. */
+  public static final int HEAP_PER_QUOTA = 4;
+
   /** The one value of {@link #STORE}. */
   public static final String DISK = "disk";
 

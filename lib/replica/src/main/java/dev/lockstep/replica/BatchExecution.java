@@ -176,7 +176,10 @@ final class BatchExecution {
     requestRoom -= kept == null ? 0 : kept.length;
     replies[next++] = kept;
     if (next == first + request.commands()) {
-      results.add(hashed(Bundle.result(request, replies, first, resultBytes)));
+      results.add(
+          !request.isBundle() && reply == Bundle.LEFT_OUT
+              ? ServiceResult.NONE
+              : hashed(Bundle.result(request, replies, first, resultBytes)));
       thrown.record(current.client(), request, threw);
       threw.clear();
       Arrays.fill(replies, first, next, null); // long results are not to be held twice
@@ -222,11 +225,13 @@ final class BatchExecution {
 
   private byte[] reply(int i) {
     KeyTable.Claim claim = claims == null ? claim(i) : claims[i];
-    if (claim == null) {
-      return serviceReply(i, false);
-    }
-    byte[] reply = claim.isFirst() ? serviceReply(i, true) : null;
-    return claim.reply().apply(reply == null ? new byte[0] : reply, threw.containsKey(i - first));
+    byte[] own = claim == null || claim.isFirst() ? serviceReply(i, claim != null) : null;
+    boolean hasThrown = threw.containsKey(i - first);
+    byte[] reply =
+        claim == null ? own : claim.reply().apply(own == null ? new byte[0] : own, hasThrown);
+    return hasThrown && (own == null || own.length == 0) && thrown.leavesNoResult(contexts[i])
+        ? Bundle.LEFT_OUT
+        : reply;
   }
 
   private byte[] serviceReply(int i, boolean isKeyed) {
@@ -235,6 +240,12 @@ final class BatchExecution {
     }
     byte[] result =
         service instanceof SingleExecutable single ? execute(single, i, isKeyed) : replies[i];
+    Throwable caught = contexts[i].thrownOrNull();
+    if (caught != null) {
+      failures.onException(contexts[i], caught);
+      threw.put(i - first, caught.getClass().getName());
+    }
+    failures.onTimers(contexts[i]);
     return replied(commands[i], contexts[i], result);
   }
 

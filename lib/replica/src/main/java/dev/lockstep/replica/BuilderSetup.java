@@ -3,6 +3,7 @@ package dev.lockstep.replica;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Replier;
+import dev.lockstep.api.StateSize;
 import dev.lockstep.api.StoredValues;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Generations;
@@ -11,6 +12,7 @@ import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.config.ViewProofs;
 import dev.lockstep.crypto.ClusterVerifier;
 import dev.lockstep.crypto.ReplicaSigner;
+import dev.lockstep.gate.ServiceGate;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.ledger.ProvenViews;
@@ -169,6 +171,24 @@ final class BuilderSetup implements ReplicaSetup {
   @Override
   public boolean acceptsFindings() {
     return given.acceptsFindings;
+  }
+
+  /** Once the group has data, a replica only warns, because it may be needed to lower the quota. */
+  @Override
+  public Optional<String> foundingRefusal() {
+    long quota =
+        innermost() instanceof StateSize sized
+                && data().isPresent()
+                && !isStoreOnDisk()
+                && (sized.quotaFormat().isPresent() || ServiceGate.isBuiltIn(sized.getClass()))
+            ? sized.quotaBytes().orElse(0)
+            : 0;
+    long heap = Runtime.getRuntime().maxMemory();
+    return quota > heap / 2
+        ? Optional.of(
+            "clients could fill this heap of %d MiB, because the new group's quota is %d MiB; raise -Xmx to four times that, or make the group again with 'init --heap'"
+                .formatted(heap >> 20, quota >> 20))
+        : Optional.empty();
   }
 
   @Override

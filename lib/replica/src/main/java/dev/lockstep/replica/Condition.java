@@ -86,7 +86,10 @@ public record Condition(Code code, String message, String remedy) {
     CLONED(
         Severity.DEGRADED,
         "Stop the copy, and keep it from starting. Until then that member counts as faulty."),
-    SERVICE_DEGRADED(Severity.DEGRADED, "See that application's page of the manual.");
+    SERVICE_DEGRADED(Severity.DEGRADED, "See that application's page of the manual."),
+    TIMER_FAILED(
+        Severity.WARNING,
+        "Its log has the cause. Check whether the timer's work is still to be done.");
 
     private final Severity severity;
     private final String remedy;

@@ -135,7 +135,8 @@ final class LoopPorts implements Actions {
       return; // only final replies report an exception
     }
     byte[] notice =
-        message instanceof Message.Reply reply && reply.outcome() == Outcome.EXECUTED
+        message instanceof Message.Reply reply
+                && (reply.outcome() == Outcome.EXECUTED || reply.outcome() == Outcome.FORGOTTEN)
             ? executor.thrown().noticeOf(client, reply.requestDigest())
             : null;
     links.reply(client, message, notice);

@@ -23,6 +23,7 @@ record Remarks(Supplier<List<Condition>> ofTheMachine, StorageCare care, Service
           Code.RESULTS_VARY,
           Code.CODE_FINDING,
           Code.MIGRATION_FAILED,
+          Code.TIMER_FAILED,
           Code.SERVICE_WARNING,
           Code.SERVICE_DEGRADED);
 
@@ -32,6 +33,7 @@ record Remarks(Supplier<List<Condition>> ofTheMachine, StorageCare care, Service
     service.warnings().forEach(text -> all.add(Code.RESULTS_VARY.because(text)));
     service.findings().forEach(text -> all.add(Code.CODE_FINDING.because(text)));
     service.inForce().warning().ifPresent(text -> all.add(Code.MIGRATION_FAILED.because(text)));
+    service.timerWarning().ifPresent(text -> all.add(Code.TIMER_FAILED.because(text)));
     return all;
   }
 }

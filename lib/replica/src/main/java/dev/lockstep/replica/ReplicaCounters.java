@@ -47,6 +47,7 @@ final class ReplicaCounters {
   private final LongAdder clientsUnread = new LongAdder();
   private final LongAdder clientsPaused = new LongAdder();
   private final LongAdder serviceExceptions = new LongAdder();
+  private final LongAdder timerFailures = new LongAdder();
   private final LongAdder damagedPieces = new LongAdder();
   private final LongAdder instances = new LongAdder();
   private final LongAdder requests = new LongAdder();
@@ -139,6 +140,10 @@ final class ReplicaCounters {
     clientsPaused.increment();
   }
 
+  void timerFailure() {
+    timerFailures.increment();
+  }
+
   void serviceException() {
     serviceExceptions.increment();
   }
@@ -211,6 +216,9 @@ final class ReplicaCounters {
         .register(registry);
     counter("lockstep.client.reads.dropped", otherEvents[Event.READ_DROPPED.ordinal()])
         .description("Reads refused because too many of the client's reads were waiting")
+        .register(registry);
+    counter("lockstep.timer.failures", timerFailures)
+        .description("Timers whose action was refused or threw")
         .register(registry);
     counter("lockstep.service.exceptions", serviceExceptions)
         .description("Exceptions that the service threw")

@@ -112,6 +112,11 @@ public interface ReplicaSetup {
 
   boolean acceptsFindings();
 
+  /** Why this replica must not found its group. After {@link #prepareService}. */
+  default Optional<String> foundingRefusal() {
+    return Optional.empty();
+  }
+
   /** How the code that ran last reads stored values, if that is known. */
   default @Nullable StoredValues earlierValues() {
     return null;

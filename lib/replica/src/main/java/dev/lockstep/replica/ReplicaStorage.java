@@ -8,6 +8,7 @@ import dev.lockstep.storage.DecisionSource;
 import dev.lockstep.storage.DivergedData;
 import dev.lockstep.storage.Environment;
 import dev.lockstep.storage.LogListener;
+import dev.lockstep.storage.PrivateFolder;
 import dev.lockstep.storage.RestoreRequest;
 import dev.lockstep.storage.RestoredLog;
 import dev.lockstep.storage.rolling.RollingStore;
@@ -28,7 +29,7 @@ final class ReplicaStorage {
   static void prepare(ReplicaSettings settings) {
     try {
       if (settings.data().isPresent()) {
-        carryOutRequests(settings.data().get());
+        carryOutRequests(PrivateFolder.ensure(settings.data().get()));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -177,6 +177,7 @@ final class ServiceExecutor {
     this.resultBytes = resultBytes;
     times = counters.latencies;
     failures = new ServiceFailures(self, counters, clock);
+    thrown.setService(service);
     readExecution = new ReadExecution(service, resultBytes, failures, thrown);
     this.done = done;
     this.onFatal = onFatal;

@@ -17,6 +17,7 @@ import dev.lockstep.network.Transports;
 import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.storage.ReplicaLog;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -268,9 +269,10 @@ public final class ServiceReplica implements AutoCloseable {
     }
 
     /**
-     * Says that this replica has never run: for one that keeps nothing on disk, when its group is
-     * made. Nobody else can know. Without it such a replica counts as one that forgot its votes
-     * (RULES 27): it learns from the others before it votes again, else it could contradict itself.
+     * Says that this replica has never run: for one whose folder {@code init} did not make, when
+     * its group is made. Nobody else can know. Without it such a replica counts as one that forgot
+     * its votes (RULES 27): it learns from the others before it votes again, else it could
+     * contradict itself.
      */
     public Builder firstStart() {
       first = true;
@@ -324,6 +326,9 @@ public final class ServiceReplica implements AutoCloseable {
         settings.checkAgainst(cluster);
         requireOwnKeys();
         DirectQueryServer.requireRoom(service, cluster.limits());
+        if (first && settings.data().isPresent() && !ReplicaLog.exists(settings.data().get())) {
+          ReplicaLog.create(settings.data().get(), cluster.configurationDigest(), settings.id());
+        }
         parts = new ReplicaServer(this);
       } catch (Throwable e) {
         hosts.forEach(ReplicaHost::release);

@@ -64,9 +64,10 @@ final class ServiceTimer {
         service.onDeadline(context, outbox);
       }
     } catch (Throwable e) {
-      failures.onException(context, e);
+      failures.onDeadlineException(context, e);
       failed = true;
     }
+    failures.onTimers(context);
     marker.leave();
   }
 
@@ -79,7 +80,7 @@ final class ServiceTimer {
     try {
       next = service.nextDeadlineMicros();
     } catch (Throwable e) {
-      failures.onException(TimedService.contextIn(last), e);
+      failures.onDeadlineException(TimedService.contextIn(last), e);
     }
     if (next <= last.timestampMicros()) {
       next = last.timestampMicros() + (failed ? RETRY_MICROS : 1);

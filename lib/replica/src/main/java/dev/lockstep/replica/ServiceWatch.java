@@ -75,6 +75,7 @@ final class ServiceWatch {
     EffectDigests digests = new EffectDigests(given.service(), stored, this::onFinal);
     check.ifPresent(each -> digests.withStates(each::onState));
     executor.observe(digests, marker);
+    executor.thrown().setService(given.service()); // the executor may have only a decorator
   }
 
   private static CommandMarker openMarker(ReplicaSetup settings) throws IOException {
@@ -105,10 +106,12 @@ final class ServiceWatch {
       ReplicaSetup given, StartState found, long lastDecision, Replica core, TaskQueue loop)
       throws IOException {
     executor.startIn(versions, ServiceVersions.viewOf(found.checkpoint(), given.firstView()));
+    boolean isFounding = isFounding(given, found);
     Optional<String> refusal =
         versions
             .refusal(given, found, inForce().get(), lastDecision)
-            .or(() -> findings.refusal(past(given, found)));
+            .or(() -> isFounding ? given.foundingRefusal() : Optional.empty())
+            .or(() -> findings.refusal(past(isFounding)));
     if (refusal.isPresent()) {
       throw new IOException(refusal.get());
     }
@@ -119,13 +122,15 @@ final class ServiceWatch {
     divergence.begin(core, found.checkpoint() == null ? 0 : found.checkpoint().instance(), loop);
   }
 
-  private CodeFindings.Past past(ReplicaSetup given, StartState found) {
-    boolean isFounding =
-        found.kind() != StartState.Kind.LOST
-            && found.checkpoint() == null
-            && found.records().stream().noneMatch(each -> each instanceof Record.Decided)
-            && given.domains().restored().isEmpty()
-            && given.firstView().contains(given.self());
+  private static boolean isFounding(ReplicaSetup given, StartState found) {
+    return found.kind() != StartState.Kind.LOST
+        && found.checkpoint() == null
+        && found.records().stream().noneMatch(each -> each instanceof Record.Decided)
+        && given.domains().restored().isEmpty()
+        && given.firstView().contains(given.self());
+  }
+
+  private CodeFindings.Past past(boolean isFounding) {
     return check
         .flatMap(EffectCheck::past)
         .orElse(isFounding ? CodeFindings.Past.NEW : CodeFindings.Past.UNKNOWN);
@@ -159,6 +164,11 @@ final class ServiceWatch {
   /** What the gate has found in the service's code. Any thread. */
   List<String> findings() {
     return findings.warnings();
+  }
+
+  /** See {@link ServiceFailures#timerWarning}. Any thread. */
+  Optional<String> timerWarning() {
+    return executor.failures.timerWarning(environment.wallMicros());
   }
 
   /** How long the present command or read has run. Any thread. */

@@ -1,7 +1,6 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.api.StateSize;
-import dev.lockstep.api.StoredValues;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.OptionalLong;
@@ -43,9 +42,7 @@ final class StateWatch {
           "the state has no quota, so clients can fill the heap of all replicas; a quarter of this"
               + " heap is "
               + (heapBytes / 4 >> 20)
-              + " MiB (lockstep "
-              + (service instanceof StoredValues ? "" : "kv ")
-              + "quota DIR --help)");
+              + " MiB (lockstep quota DIR --help)");
     }
   }
 
@@ -66,7 +63,7 @@ final class StateWatch {
               + (heapBytes >> 20)
               + " MiB safely holds only "
               + (heapBytes / HEAP_PER_STATE >> 20)
-              + " MiB: raise -Xmx, or limit the state (for kv: lockstep kv quota DIR --help)");
+              + " MiB: raise -Xmx, or limit the state (lockstep quota DIR --help)");
     }
     warned = tooLarge;
   }

@@ -46,6 +46,7 @@ record StatusPage(Instant started, Consumer<ObjectNode> service, @Nullable State
           "available",
           "working",
           "spare",
+          "quotaFormat",
           "leaseMicros");
 
   /** The messages of other conditions may name clients, files or the service's data. */
@@ -108,6 +109,7 @@ record StatusPage(Instant started, Consumer<ObjectNode> service, @Nullable State
       json.put("stateBytes", size.stateBytes())
           .put("quotaBytes", size.quotaBytes().orElse(0))
           .put("heapBytes", Runtime.getRuntime().maxMemory());
+      size.quotaFormat().ifPresent(format -> json.put("quotaFormat", format));
     }
     TransferStatus transfer = now.transfer();
     if (transfer.phase() == TransferStatus.Phase.NONE) {

@@ -1,5 +1,9 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.api.Executable;
+import dev.lockstep.api.ExecutionRule;
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.StoredValues;
 import dev.lockstep.network.wire.ExceptionNotice;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
@@ -25,6 +29,7 @@ final class ThrownCommands {
 
   private volatile int total;
   private boolean verified = true;
+  private boolean emptyMeansFailure;
 
   /**
    * A request was executed, perhaps a read for the second time.
@@ -73,6 +78,19 @@ final class ThrownCommands {
     if (own.isEmpty()) {
       notices.remove(client);
     }
+  }
+
+  /** Names the service, without any decorator. Before the start. */
+  void setService(Executable service) {
+    emptyMeansFailure = ServiceReplica.innermost(service) instanceof StoredValues;
+  }
+
+  /**
+   * Whether a command that threw gets no result instead of an empty one, which could pass for a
+   * success: no checkpoint holds the notices. A typed service's own results are never empty.
+   */
+  boolean leavesNoResult(MessageContext context) {
+    return !emptyMeansFailure && ExecutionRule.NO_RESULT_AFTER_EXCEPTION.holdsIn(context);
   }
 
   /** The frame that precedes a reply to this request, or null. */

@@ -1,6 +1,7 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.api.Executable;
+import dev.lockstep.api.ExecutionRule;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.StateSize;
 import dev.lockstep.api.StoredValues;
@@ -32,11 +33,13 @@ public final class ViewApprovals implements ManagedService.Approvals {
       managed.setApprovals(this);
     }
     if (ServiceReplica.innermost(service) instanceof StateSize sized) {
+      sized.setQuotaApprovals(this);
       long quota = ReservedParameters.quota(cluster.parameters()).orElse(0);
-      // Typed services had no quota at first, so scripts that name no heap must not get a small
-      // one.
-      if (quota > 0
-          && !(sized instanceof StoredValues && quota == ReservedParameters.QUOTA_FOR_ANY_HEAP)) {
+      boolean isIgnored =
+          sized instanceof StoredValues
+              && quota == ReservedParameters.QUOTA_FOR_ANY_HEAP
+              && !ExecutionRule.STORE_QUOTA.holdsUnder(cluster.view().rulesVersion());
+      if (quota > 0 && !isIgnored) {
         sized.setFirstQuota(quota);
       }
     }

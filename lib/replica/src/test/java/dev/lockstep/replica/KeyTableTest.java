@@ -22,7 +22,7 @@ class KeyTableTest {
   private static final UUID ONE = new UUID(1, 1);
   private static final UUID OTHER = new UUID(2, 2);
   private static final View SECOND =
-      ClusterConfig.builder("keys").local(ClusterKeys.generate(1)).build().view();
+      ClusterConfig.builder("keys").local(ClusterKeys.generate(1)).rulesVersion(2).build().view();
 
   private KeyTable table = new KeyTable(DeliveryRule.STANDARD);
   private View view = SECOND.withRulesVersion(3);

@@ -6,6 +6,9 @@ import dev.lockstep.api.BatchExecutable;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
+import dev.lockstep.api.SingleExecutable;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Bundle;
@@ -13,9 +16,11 @@ import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Delivery;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ServiceWork.Executed;
 import dev.lockstep.storage.Environment;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
@@ -165,5 +170,43 @@ class LongResultsTest {
 
     assertThat(executed.pushes()).hasSize(32);
     assertThat(executed.skippedPushes()).isNotZero();
+  }
+
+  /** No checkpoint holds the notice of an exception, so the result itself must tell. */
+  @Test
+  void aCommandThatThrowsHasNoResultUnlessItsLogIsOlderThanThatRule() throws InterruptedException {
+    start(
+        new SingleExecutable() {
+          @Override
+          public byte[] executeOrdered(byte[] command, MessageContext context) {
+            throw new IllegalStateException();
+          }
+
+          @Override
+          public byte[] executeUnordered(byte[] command, MessageContext context) {
+            return command;
+          }
+        },
+        null);
+    assertThat(resultUnderRules(1, 4, 1)).isEqualTo(ServiceResult.EMPTY);
+    assertThat(resultUnderRules(2, 5, 1).isDropped()).isTrue();
+    assertThat(Arrays.asList(Bundle.results(resultUnderRules(3, 5, 2).bytes(), 2)))
+        .containsExactly(null, null);
+  }
+
+  private ServiceResult resultUnderRules(long instance, int rules, int commands)
+      throws InterruptedException {
+    View view =
+        ClusterConfig.builder("one")
+            .local(ClusterKeys.generate(1))
+            .rulesVersion(rules)
+            .build()
+            .view();
+    List<Delivery.Command> all =
+        ((ServiceWork.Batch) batch(instance, 1, commands)).delivery().commands();
+    return execute(
+            new ServiceWork.Batch(new Delivery(instance, instance, Digest.ZERO, 0, 0, all, view)))
+        .results()
+        .get(0);
   }
 }

@@ -7,7 +7,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -67,19 +66,6 @@ public final class ReplicaLog implements Closeable {
 
   private boolean started;
 
-  /** What clients wrote is for the replica's user only, also where the folder above is not. */
-  private static void createPrivate(Path directory) throws IOException {
-    if (Files.exists(directory)) {
-      return;
-    }
-    Files.createDirectories(directory);
-    if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-      // Otherwise a power failure could take the folder, with the votes that follow.
-      Disk.SYSTEM.syncDirectory(directory.toAbsolutePath().getParent());
-    }
-  }
-
   /**
    * Makes the vote file of a new replica: to be called once, by {@code init}, never to replace one
    * that was lost (RULES 27). Returns when it is on the disk itself.
@@ -90,9 +76,14 @@ public final class ReplicaLog implements Closeable {
     create(Disk.SYSTEM, directory, configuration, replica);
   }
 
+  /** Whether a replica was made in this folder, or has run there and lost its vote file since. */
+  public static boolean exists(Path directory) {
+    return Files.exists(directory.resolve(LogHeader.NAME)) || CommandMarker.exists(directory);
+  }
+
   static void create(Disk disk, Path directory, Digest configuration, int replica)
       throws IOException {
-    createPrivate(directory);
+    PrivateFolder.ensure(directory);
     DirectoryLock held = DirectoryLock.take(directory);
     try {
       if (Files.exists(directory.resolve(LogHeader.NAME))) {
@@ -161,7 +152,7 @@ public final class ReplicaLog implements Closeable {
       LogListener listener,
       DecisionSource sourceOrNull)
       throws IOException {
-    createPrivate(directory);
+    PrivateFolder.ensure(directory);
     DirectoryLock held = DirectoryLock.take(directory);
     try {
       LogRepair repair = new LogRepair(disk, directory, config);

@@ -3,6 +3,8 @@ package dev.lockstep.typed;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.SortedStore;
+import dev.lockstep.api.StoreQuota;
+import dev.lockstep.api.TimerFailure;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -129,15 +131,15 @@ final class Scope {
   /** The store, for a write to what has this name. */
   SortedStore writing(String name) {
     requireCommand();
-    long before = TypedQuota.used(store);
+    long before = StoreQuota.used(store);
     shapes.record(name, version, store);
-    shapeBytes += TypedQuota.used(store) - before;
+    shapeBytes += StoreQuota.used(store) - before;
     return store;
   }
 
   /** The size of the state without the shapes that this call has recorded. */
   long bytesWithoutNewShapes() {
-    return TypedQuota.used(store) - shapeBytes;
+    return StoreQuota.used(store) - shapeBytes;
   }
 
   private void requireCommand() {
@@ -202,6 +204,10 @@ final class Scope {
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every JVM has SHA-256", e);
     }
+  }
+
+  void report(TimerFailure failure) {
+    context().report(failure);
   }
 
   void push(UUID client, byte[] message) {

@@ -48,12 +48,10 @@ enum StoreLayout {
     return new String(key, 1, end - 1, UTF_8);
   }
 
-  static byte[] bytes(long number) {
-    return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
-  }
-
-  static byte[] bytes(long first, long second) {
-    return ByteBuffer.allocate(2 * Long.BYTES).putLong(first).putLong(second).array();
+  static byte[] bytes(long... numbers) {
+    ByteBuffer out = ByteBuffer.allocate(numbers.length * Long.BYTES);
+    out.asLongBuffer().put(numbers);
+    return out.array();
   }
 
   static byte[] join(byte[] key, byte[] value) {

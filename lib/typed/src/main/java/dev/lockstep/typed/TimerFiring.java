@@ -3,6 +3,7 @@ package dev.lockstep.typed;
 import static java.util.Objects.requireNonNull;
 
 import dev.lockstep.api.Replier;
+import dev.lockstep.api.TimerFailure;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,28 +48,24 @@ final class TimerFiring {
     return declared.get(name);
   }
 
-  /** Fires this batch's timers, and then throws the first failure. */
+  /** Fires this batch's timers. */
   void fireDue(Replier.Outbox outbox) {
     long now = scope.context().timestampMicros();
     boolean isBounded = scope.context().rulesVersion() >= RULES_WITH_PORTIONS;
-    RuntimeException first = null;
+
     while (queue.nextMicros() <= now) {
       List<byte[]> due = queue.due(now, isBounded ? PER_BATCH : PER_SCAN);
       if (queue.timeOf(due.get(0)) > now) {
         throw new IllegalStateException("the queue of timers is forged");
       }
       for (byte[] timer : due) {
-        RuntimeException failure = fire(timer, now);
-        first = first == null ? failure : first;
+        fire(timer, now);
         scope.sendPushes(outbox);
       }
       if (isBounded) {
         queue.endPortion(now);
         break;
       }
-    }
-    if (first != null) {
-      throw first;
     }
   }
 
@@ -98,27 +95,30 @@ final class TimerFiring {
         if (!scope.hasMetOverdue()) {
           throw e;
         }
-        // An action that fails is set again, and the replica logs its next failure.
+
         scope.takeOverdue().forEach(timer -> fire(timer, now));
       }
     }
   }
 
-  private @Nullable RuntimeException fire(byte[] timer, long now) {
+  private void fire(byte[] timer, long now) {
     if (queue.timeOf(timer) > now) {
-      return null; // an earlier one has moved or cancelled it
+      return; // an earlier one has moved or cancelled it
     }
-    queue.cancel(timer);
+    // Before the action, so that the action can replace the next run, and a failure cannot undo it.
+    boolean repeats = queue.advance(timer, now);
     String name = StoreLayout.nameIn(timer);
+    String subject = "a timer of '" + name + "'";
     try {
       scope.runAsTimer(() -> requireNonNull(named(name)).fire(timer));
-      return null;
     } catch (RefusedException e) {
-      return null;
+      String fate = repeats ? "runs again at its next time" : "is dropped";
+      scope.report(
+          new TimerFailure(subject + " was refused with '" + e.code() + "', and " + fate, e, true));
     } catch (RuntimeException | AssertionError | StackOverflowError e) {
-      queue.set(timer, now + RETRY_MICROS);
-      return new IllegalStateException(
-          "one of the timers '" + name + "' failed, and is tried again in a minute", e);
+      queue.retryAt(timer, now + RETRY_MICROS);
+      scope.report(
+          new TimerFailure(subject + " failed, and is tried again within a minute", e, false));
     }
   }
 }

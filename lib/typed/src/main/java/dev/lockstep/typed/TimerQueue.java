@@ -7,8 +7,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** All timers of a service, by time. A timer is named by the key of its entry in the store. */
+/**
+ * All timers of a service, by time. A timer is named by the key of its entry in the store.
+ *
+ * <pre>
+ * entry   i64 time of the next run; if it repeats, also i64 time of the first run and i64 period
+ * </pre>
+ */
 @NullMarked
 final class TimerQueue {
   private static final byte[] PREFIX = StoreLayout.QUEUE.prefix("");
@@ -16,6 +23,19 @@ final class TimerQueue {
   private static final long UNKNOWN = -1;
   private static final long NO_BACKLOG = 0;
   private static final int PER_SCAN = 1024;
+
+  /** The runs of a repeating timer. */
+  record Schedule(long firstMicros, long periodMicros) {
+    /** The first run after this time, at or after which the first run of all was due. */
+    long after(long micros) {
+      long wait = periodMicros - Math.floorMod(micros - firstMicros, periodMicros);
+      return micros + Math.min(wait, TimedService.NEVER - 1 - micros);
+    }
+
+    Schedule earlierBy(long micros) {
+      return new Schedule(firstMicros - micros, periodMicros);
+    }
+  }
 
   private final SortedStore store;
 
@@ -85,8 +105,45 @@ final class TimerQueue {
   }
 
   void set(byte[] timer, long micros) {
+    put(timer, micros, null);
+  }
+
+  void repeat(byte[] timer, long micros, Schedule schedule) {
+    put(timer, micros, schedule);
+  }
+
+  /** Moves a due timer to its next run, or removes it. Returns whether it repeats. */
+  boolean advance(byte[] timer, long nowMicros) {
+    Schedule schedule = scheduleOf(timer);
+    if (schedule == null) {
+      cancel(timer);
+    } else {
+      put(timer, schedule.after(nowMicros), schedule);
+    }
+    return schedule != null;
+  }
+
+  /** After {@link #advance}: runs the timer at this time, unless it is due earlier anyway. */
+  void retryAt(byte[] timer, long micros) {
+    put(timer, Math.min(micros, timeOf(timer)), scheduleOf(timer));
+  }
+
+  private @Nullable Schedule scheduleOf(byte[] timer) {
+    byte[] stored = store.get(timer);
+    if (stored == null || stored.length == Long.BYTES) {
+      return null;
+    }
+    ByteBuffer in = ByteBuffer.wrap(stored).position(Long.BYTES);
+    return new Schedule(in.getLong(), in.getLong());
+  }
+
+  private void put(byte[] timer, long micros, @Nullable Schedule schedule) {
     cancel(timer);
-    store.put(timer, StoreLayout.bytes(micros));
+    store.put(
+        timer,
+        schedule == null
+            ? StoreLayout.bytes(micros)
+            : StoreLayout.bytes(micros, schedule.firstMicros, schedule.periodMicros));
     store.put(queued(micros, timer), new byte[0]);
     next = Math.min(next, micros);
   }
@@ -103,7 +160,11 @@ final class TimerQueue {
           (key, value) -> portion.add(key.clone()) && portion.size() < PER_SCAN);
       for (byte[] key : portion) {
         byte[] timer = Arrays.copyOfRange(key, PREFIX.length + Long.BYTES, key.length);
-        set(timer, Math.max(1, timeOf(timer) - micros));
+        Schedule schedule = scheduleOf(timer);
+        put(
+            timer,
+            Math.max(1, timeOf(timer) - micros),
+            schedule == null ? null : schedule.earlierBy(micros));
         from = Arrays.copyOf(key, key.length + 1);
       }
     } while (portion.size() == PER_SCAN);

@@ -16,6 +16,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Timers<K> {
+  /** Each run of an idle group's timer costs a consensus instance. */
+  private static final Duration SHORTEST_PERIOD = Duration.ofSeconds(1);
+
   private final Scope scope;
   private final String name;
   private final byte[] prefix;
@@ -36,15 +39,48 @@ public final class Timers<K> {
         });
   }
 
-  /** Sets or moves the key's timer. One whose time has passed fires in the next batch. */
+  /**
+   * Sets or moves the key's timer, which then fires once. One whose time has passed fires in the
+   * next batch.
+   */
   public void set(K key, Instant time) {
+    byte[] timer = toChange(key);
+    scope.timers.set(timer, due(time));
+  }
+
+  /**
+   * Sets the key's timer to fire at {@code first}, and at each multiple of the period after that,
+   * until it is cancelled or set again. A refusal or a failure of the action does not end it. Runs
+   * that were missed, as while the group was down, are made up by a single one.
+   *
+   * @throws IllegalArgumentException if the period is less than a second
+   */
+  public void repeat(K key, Instant first, Duration period) {
+    if (period.compareTo(SHORTEST_PERIOD) < 0) {
+      throw new IllegalArgumentException(
+          "the period of a timer is " + period + " but must be at least a second");
+    }
+    byte[] timer = toChange(key);
+    scope.timers.repeat(
+        timer,
+        due(first),
+        new TimerQueue.Schedule(Math.max(0, micros(first)), TimeUnit.MICROSECONDS.convert(period)));
+  }
+
+  private byte[] toChange(K key) {
     scope.writing(name);
-    long micros =
-        TimeUnit.MICROSECONDS.convert(
-            Duration.ofSeconds(time.getEpochSecond(), time.getNano() + 999L));
     byte[] timer = keys.encode(prefix, key, scope.version());
     scope.meetsOverdue(timer);
-    scope.timers.set(timer, Math.min(Math.max(micros, scope.nextMicros()), TimedService.NEVER - 1));
+    return timer;
+  }
+
+  private long due(Instant time) {
+    return Math.min(Math.max(micros(time), scope.nextMicros()), TimedService.NEVER - 1);
+  }
+
+  private static long micros(Instant time) {
+    return TimeUnit.MICROSECONDS.convert(
+        Duration.ofSeconds(time.getEpochSecond(), time.getNano() + 999L));
   }
 
   /** Removes the key's timer, and returns whether it had one. */

@@ -2,11 +2,13 @@ package dev.lockstep.typed;
 
 import dev.lockstep.api.ClientIdentity;
 import dev.lockstep.api.DirectQueries;
+import dev.lockstep.api.ExecutionRule;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.SortedStore;
+import dev.lockstep.api.StoreQuota;
 import dev.lockstep.api.StoredService;
 import dev.lockstep.api.StoredValues;
 import dev.lockstep.api.TimedService;
@@ -20,6 +22,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.SortedMap;
@@ -53,12 +56,20 @@ public abstract class TypedService extends StoredService
         DirectQueries,
         StoredValues,
         ManagedService {
+  /** The code of the refusal of a call that would grow the state beyond the quota. */
+  public static final String QUOTA_EXCEEDED = "state-quota-exceeded";
+
+  /** No method's name starts with this byte. */
+  private static final int QUOTA_FORMAT = 0x01;
+
+  private static final byte[] QUOTA_KEY = StoreLayout.QUOTA.prefix("");
+
   private final SortedMap<String, TypedMethod> methods;
   private final Map<String, StoredMap<?, ?>> maps = new HashMap<>();
   private final Scope scope;
   private final TimerFiring timers;
   private final EventLogs logs;
-  private final TypedQuota quota;
+  private final StoreQuota quota;
   private int newestVersion;
 
   /**
@@ -73,7 +84,7 @@ public abstract class TypedService extends StoredService
     scope = new Scope(host.store());
     timers = new TimerFiring(scope);
     logs = new EventLogs(this, scope);
-    quota = new TypedQuota(scope.store);
+    quota = new StoreQuota(scope.store, QUOTA_FORMAT, ExecutionRule.TYPED_QUOTA);
     scope.shapes.declare(
         Shapes.METHODS,
         (version, lines) -> {
@@ -123,7 +134,8 @@ public abstract class TypedService extends StoredService
 
   /**
    * Declares timers, for a final field. The action is all or nothing too. If it throws anything but
-   * a {@link RefusedException}, it is tried again a minute later.
+   * a {@link RefusedException}, it is tried again a minute later. The replica reports both to its
+   * operator.
    *
    * <p>Each batch fires up to 500 due timers before its commands. If more are due, a command that
    * gets, sets or cancels one of the others still finds that its action has run.
@@ -247,9 +259,9 @@ public abstract class TypedService extends StoredService
 
   @Override
   protected final byte[] execute(byte[] command, MessageContext context, SortedStore store) {
-    if (TypedQuota.isCommand(command, context)) {
+    if (quota.isCommand(command, context)) {
       scope.begin(context, context.serviceVersion(), true);
-      return quota.execute(command, context.isOrdered());
+      return quota.execute(command, context.isOrdered(), state -> store.put(QUOTA_KEY, state));
     }
     int version = context.serviceVersion();
     String name = TypedCalls.firstWord(command);
@@ -277,7 +289,10 @@ public abstract class TypedService extends StoredService
             long before = scope.bytesWithoutNewShapes();
             scope.writing(Shapes.METHODS);
             byte[] reply = method.call(this, command, from, version);
-            quota.requireRoom(scope.bytesWithoutNewShapes() - before);
+            String excess = quota.excess(scope.bytesWithoutNewShapes() - before);
+            if (excess != null) {
+              throw new RefusedException(QUOTA_EXCEEDED, excess);
+            }
             return reply;
           });
     } catch (RefusedException e) {
@@ -296,7 +311,7 @@ public abstract class TypedService extends StoredService
     return scope.timers.nextMicros();
   }
 
-  /** Fires timers that are due. It then throws the first failure, so that the replica logs it. */
+  /** Fires timers that are due, and {@linkplain MessageContext#report reports} those that fail. */
   @Override
   public final void onDeadline(MessageContext context, Outbox outbox) {
     scope.begin(context, context.serviceVersion(), false);
@@ -310,10 +325,19 @@ public abstract class TypedService extends StoredService
     scope.timers.moveBack(micros);
   }
 
-  /** An override must call this, or the managers cannot set the quota. */
   @Override
   public void setApprovals(Approvals approvals) {
     quota.setApprovals(approvals);
+  }
+
+  @Override
+  public void setQuotaApprovals(Approvals approvals) {
+    quota.setApprovals(approvals);
+  }
+
+  @Override
+  public OptionalInt quotaFormat() {
+    return quota.format();
   }
 
   @Override
@@ -326,16 +350,15 @@ public abstract class TypedService extends StoredService
     return quota.bytes();
   }
 
-  /** With a quota, the size that counts towards it. Otherwise the length of keys and values. */
   @Override
   public final long stateBytes() {
-    return quota.bytes().isPresent() ? TypedQuota.used(scope.store) : super.stateBytes();
+    return super.stateBytes();
   }
 
   @Override
   protected final void onStoreRestored(SortedStore restored) {
     scope.dropCaches();
-    quota.load();
+    quota.load(restored.get(QUOTA_KEY));
     scope.shapes.check(restored, VersionedService.of(this).version());
   }
 

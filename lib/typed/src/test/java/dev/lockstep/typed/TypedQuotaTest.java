@@ -82,7 +82,7 @@ class TypedQuotaTest {
 
   private static byte[] setting(long serial, long quota, int signature) {
     return ByteBuffer.allocate(23)
-        .put(new byte[] {TypedQuota.FORMAT, (byte) 0xf1})
+        .put(new byte[] {1, (byte) 0xf1})
         .putLong(serial)
         .putLong(quota)
         .putInt(1)
@@ -98,7 +98,8 @@ class TypedQuotaTest {
     long before = service.stateBytes();
     assertThatThrownBy(() -> texts.add(length))
         .isInstanceOfSatisfying(
-            RefusedException.class, e -> assertThat(e.code()).isEqualTo(TypedQuota.EXCEEDED));
+            RefusedException.class,
+            e -> assertThat(e.code()).isEqualTo(TypedService.QUOTA_EXCEEDED));
     assertThat(service.stateBytes()).isEqualTo(before);
   }
 

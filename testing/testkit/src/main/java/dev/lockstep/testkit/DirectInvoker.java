@@ -7,16 +7,21 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.api.TimedService;
+import dev.lockstep.api.TimerFailure;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Calls a service without a cluster, on the caller's thread. */
 @NullMarked
 record DirectInvoker(
     TestContexts contexts, SingleExecutable service, UUID client, Replier.Outbox pushes)
     implements Invoker {
+  private static final Logger LOG = LoggerFactory.getLogger(DirectInvoker.class);
+
   /** Ends the wait for a service that never removes a deadline. */
   private static final int MAX_DEADLINE_BATCHES = 10_000;
 
@@ -27,16 +32,29 @@ record DirectInvoker(
     if (service instanceof TimedService timed) {
       for (int i = 0; i < MAX_DEADLINE_BATCHES && timed.nextDeadlineMicros() <= now; i++) {
         context = i == 0 ? context : contexts.ordered(client);
-        timed.onDeadline(TimedService.contextIn(context.batch()), pushes);
+        MessageContext ofDeadline = TimedService.contextIn(context.batch());
+        timed.onDeadline(ofDeadline, pushes);
+        showTimerFailures(ofDeadline);
       }
     }
     return context;
+  }
+
+  /** A refusal may be what the test expects, so it is only logged. */
+  private static void showTimerFailures(MessageContext context) {
+    for (TimerFailure each : context.timerFailures()) {
+      if (!each.isRefusal()) {
+        throw new IllegalStateException(each.summary(), each.cause());
+      }
+      LOG.warn("{}: {}", each.summary(), each.cause().getMessage());
+    }
   }
 
   @Override
   public byte[] invokeOrdered(byte[] operation) {
     MessageContext context = nextBatch();
     byte[] result = service.executeOrdered(operation, context);
+    showTimerFailures(context);
     return Objects.requireNonNullElse(
         service instanceof Replier replier
             ? replier.reply(context, operation, result, pushes)

@@ -20,7 +20,6 @@ import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.replica.ReplicaConfig;
 import dev.lockstep.protocol.view.Limits;
-import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.DiskVoteFiles;
 import dev.lockstep.replica.ServiceReplica;
@@ -81,7 +80,7 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
     ClusterConfig.Builder cluster =
         ClusterConfig.builder("local")
             .local(keys)
-            .rulesVersion(RulesVersion.NEWEST)
+            .quota(0) // a test that wants one gives its parameter
             .managers(managers, managers.size())
             .mode(settings.mode)
             .faults(settings.faults)

@@ -130,11 +130,7 @@ class EmbeddingTest {
     MeterRegistry meters = new SimpleMeterRegistry();
     try (ServiceReplica replica = replica(0).meterRegistry(meters).start();
         ServiceProxy proxy = client().meterRegistry(meters).build()) {
-      proxy
-          .reportingExceptions()
-          .invokeOrderedAsync(bytes("throw"))
-          .exceptionally(e -> null)
-          .join();
+      proxy.invokeOrderedAsync(bytes("throw")).exceptionally(e -> null).join();
       proxy.invokeUnordered(bytes("get"));
       assertThat(
               meters

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import dev.lockstep.api.BatchExecutable;
+import dev.lockstep.api.CommandThrewException;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.InvocationException.Outcome;
 import dev.lockstep.api.InvocationTimeoutException;
@@ -124,9 +125,10 @@ class InvocationTest {
   }
 
   @Test
-  void anExceptionOfTheServiceIsAnEmptyReplyAndNoReasonToStop() {
+  void anExceptionOfTheServiceFailsItsCallAndIsNoReasonToStop() {
     try (LocalCluster<Journal> cluster = LocalCluster.of(4, 1, Journal::new)) {
-      assertThat(cluster.client().invokeOrdered(bytes("throw"))).isEmpty();
+      assertThatThrownBy(() -> cluster.client().invokeOrdered(bytes("throw")))
+          .isInstanceOf(CommandThrewException.class);
       assertThat(text(cluster.client().invokeOrdered(bytes("x")))).isEqualTo("1");
     }
   }

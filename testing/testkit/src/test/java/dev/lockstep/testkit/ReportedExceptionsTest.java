@@ -52,10 +52,10 @@ class ReportedExceptionsTest {
   }
 
   @Test
-  void onlyACallerThatAsksIsTold() {
-    assertThat(cluster.client().invokeOrdered(bytes("throw"))).isEmpty();
-    assertThat(cluster.client().invokeUnordered(bytes("throw"))).isEmpty();
-    Caller caller = cluster.client().reportingExceptions().withTimeout(Duration.ofSeconds(50));
+  void everyCallerIsTold() {
+    assertThatThrownBy(() -> cluster.client().invokeUnordered(bytes("throw")))
+        .isInstanceOf(CommandThrewException.class);
+    Caller caller = cluster.client().withTimeout(Duration.ofSeconds(50));
     assertThatThrownBy(() -> caller.invokeOrdered(bytes("throw")))
         .hasMessageNotContaining("secret")
         .isInstanceOfSatisfying(
@@ -68,7 +68,7 @@ class ReportedExceptionsTest {
 
   @Test
   void anIdempotencyKeyDoesNotHideTheException() {
-    Invoker keyed = cluster.client().reportingExceptions().withIdempotencyKey("asks");
+    Invoker keyed = cluster.client().withIdempotencyKey("asks");
     assertThatThrownBy(() -> keyed.invokeOrdered(bytes("throw")))
         .isInstanceOfSatisfying(
             CommandThrewException.class,
@@ -76,8 +76,6 @@ class ReportedExceptionsTest {
     assertThatThrownBy(() -> keyed.invokeOrdered(bytes("throw")))
         .isInstanceOf(CommandThrewException.class);
     assertThat(keyed.withIdempotencyKey("empty").invokeOrdered(bytes("nothing"))).isEmpty();
-    assertThat(cluster.client().withIdempotencyKey("plain").invokeOrdered(bytes("throw")))
-        .isEmpty();
   }
 
   @ParameterizedTest
@@ -86,7 +84,7 @@ class ReportedExceptionsTest {
     List<String> commands = List.of("throw", "nothing", "divide", "other");
     List<String> expected =
         List.of("java.lang.IllegalStateException", "", "java.lang.ArithmeticException", "unknown");
-    Caller caller = cluster.client().reportingExceptions();
+    Caller caller = cluster.client();
     List<CompletableFuture<byte[]>> calls = new ArrayList<>();
     for (int i = 0; i < 400; i++) {
       byte[] command = bytes(commands.get(i % 4));
@@ -108,7 +106,7 @@ class ReportedExceptionsTest {
             .replier(
                 (context, command, result, outbox) -> command[0] == 'd' ? bytes("sorry") : result)
             .start()) {
-      Caller caller = batched.client().reportingExceptions();
+      Caller caller = batched.client();
       assertThatThrownBy(() -> caller.invokeOrdered(bytes("throw")))
           .isInstanceOf(CommandThrewException.class);
       assertThat(caller.invokeOrdered(bytes("nothing"))).isEmpty();

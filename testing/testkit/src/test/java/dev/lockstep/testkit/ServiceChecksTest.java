@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.api.BatchExecutable;
+import dev.lockstep.api.CommandThrewException;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Recoverable;
@@ -134,7 +135,8 @@ class ServiceChecksTest {
             .checkedExcept(ServiceCheck.READS_CAN_BE_ORDERED)
             .start();
     cluster.client().invokeUnordered(bytes("which way"));
-    assertThat(cluster.client().invokeOrdered(bytes("throw"))).isEmpty();
+    assertThatThrownBy(() -> cluster.client().invokeOrdered(bytes("throw")))
+        .isInstanceOf(CommandThrewException.class);
     assertThatThrownBy(cluster::close)
         .hasMessageStartingWith("NO_EXCEPTIONS fails at command \"throw\"")
         .cause()

@@ -2,7 +2,9 @@ package dev.lockstep.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.api.CommandThrewException;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Service;
 import dev.lockstep.api.ServiceHost;
@@ -148,10 +150,14 @@ class SmallFailuresTest {
   void aReadThatLacksAClassOrMemoryFailsAlone() {
     try (LocalCluster<Counter> cluster =
         LocalCluster.hosting(1, 0, host -> new Counter(host, false)).withoutTls().start()) {
-      assertThat(cluster.client().invokeUnordered(new byte[] {READ})).isEmpty();
-      assertThat(cluster.client().invokeUnordered(new byte[] {READ, 0})).isEmpty();
-      assertThat(cluster.client().invokeOrdered(new byte[] {READ})).isEmpty();
-      assertThat(cluster.client().invokeOrdered(new byte[] {READ, 0})).isEmpty();
+      assertThatThrownBy(() -> cluster.client().invokeUnordered(new byte[] {READ}))
+          .isInstanceOf(CommandThrewException.class);
+      assertThatThrownBy(() -> cluster.client().invokeUnordered(new byte[] {READ, 0}))
+          .isInstanceOf(CommandThrewException.class);
+      assertThatThrownBy(() -> cluster.client().invokeOrdered(new byte[] {READ}))
+          .isInstanceOf(CommandThrewException.class);
+      assertThatThrownBy(() -> cluster.client().invokeOrdered(new byte[] {READ, 0}))
+          .isInstanceOf(CommandThrewException.class);
       assertThat(add(cluster, 1)).isEqualTo("1 1 v1");
     }
   }

@@ -1,16 +1,13 @@
 package dev.lockstep.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.cluster.OwnedFolder;
 import dev.lockstep.cli.web.GroupPage;
 import dev.lockstep.cli.web.ServedGroup;
-import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.http.Route;
 import dev.lockstep.launch.ProcessSpec;
 import dev.lockstep.launch.ReplicaProcesses;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -52,16 +49,8 @@ public interface Application {
     return command();
   }
 
-  /** Called when {@code lockstep up} has started a folder's replicas, whatever their service. */
-  default void afterUp(ClusterDirectory directory, PrintWriter out)
-      throws IOException, InterruptedException {}
-
   /** Called by {@code down} for each replica that has ended, also if it had crashed before. */
   default void afterDown(Path replicaFolder) throws IOException {}
-
-  /** May add remarks below the table of {@code lockstep status}, which has these rows. */
-  default void afterStatus(
-      ClusterDirectory directory, List<? extends JsonNode> statuses, PrintWriter out) {}
 
   /**
    * Whether this is a cluster folder of the application, or a replica or client folder in one.

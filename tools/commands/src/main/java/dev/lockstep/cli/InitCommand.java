@@ -54,7 +54,7 @@ import picocli.CommandLine.Spec;
     versionProvider = BuildVersion.class)
 public class InitCommand implements Callable<Integer>, UnsupportedOptions {
   /** A state quota is this part of the heap. */
-  public static final int HEAP_PER_QUOTA = 4;
+  public static final int HEAP_PER_QUOTA = ReservedParameters.HEAP_PER_QUOTA;
 
   /** No replica runs in less. */
   public static final long LEAST_HEAP_BYTES = 64 << 20;
@@ -116,7 +116,7 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
       names = "--heap",
       paramLabel = "SIZE",
       description =
-          "The heap of the smallest replica, like 4GiB, to which the first state quota is fitted. The new replica folders remember it. Without it, kv and map get a quota of 16MiB, which 'up' raises, and other services one that fits this command's heap.")
+          "The heap of the smallest replica, like 4GiB, to which the first state quota is fitted. The new replica folders remember it. Without it, the quota is 16MiB, which 'up' raises. An application's own 'init' fits it to this command's heap.")
   private String heap;
 
   @Option(
@@ -279,9 +279,8 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
 
   /** Tells the user of the first quota, and how to change it. */
   protected String describeQuota(String size) {
-    return "%s with a state quota of %s; 'lockstep kv quota DIR SIZE' changes it."
-        .formatted(
-            options.isStoreOnDisk() ? "The store is on disk. kv starts" : "kv and map start", size);
+    return "%s starts with a state quota of %s; 'lockstep quota DIR SIZE' changes it."
+        .formatted(options.isStoreOnDisk() ? "The store is on disk, and" : "The service", size);
   }
 
   private OptionalLong heapBytes() {

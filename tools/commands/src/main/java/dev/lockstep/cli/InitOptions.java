@@ -184,7 +184,10 @@ public final class InitOptions extends PlacementOptions {
   private ClusterConfig build(String name, Consumer<ClusterConfig.Builder> settings)
       throws IOException {
     try {
-      ClusterConfig.Builder builder = ClusterConfig.builder(name).rulesVersion(rulesVersion());
+      ClusterConfig.Builder builder =
+          ClusterConfig.builder(name)
+              .rulesVersion(rulesVersion())
+              .quota(0); // each command fits its own
       settings.accept(builder);
       return builder.build();
     } catch (IllegalArgumentException e) {

@@ -9,6 +9,7 @@ import dev.lockstep.cli.health.HealthLines;
 import dev.lockstep.cli.health.RemoteReplicas;
 import dev.lockstep.cli.health.ReplicaVersions;
 import dev.lockstep.cli.health.ServiceCodeLines;
+import dev.lockstep.cli.managers.DefaultQuota;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.view.ViewUpgradeRulesCommand;
 import dev.lockstep.config.ClusterConfig;
@@ -325,7 +326,7 @@ public final class StatusCommand implements Callable<Integer> {
     out.printf(
         "The group runs under %s.%n",
         hasManagers ? ViewUpgradeRulesCommand.describe(rules) : "rules version " + rules);
-    Applications.all().forEach(application -> application.afterStatus(directory, found, out));
+    DefaultQuota.remindIfNone(directory, found, out);
     out.flush();
   }
 

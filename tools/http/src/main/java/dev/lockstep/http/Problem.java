@@ -4,7 +4,7 @@ import dev.lockstep.api.CommandThrewException;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.typed.EventReader;
 import dev.lockstep.typed.RefusedException;
-import dev.lockstep.typed.TypedQuota;
+import dev.lockstep.typed.TypedService;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
@@ -143,7 +143,7 @@ public final class Problem extends RuntimeException {
       case "conflict" -> 409;
       case EventReader.TRIMMED -> 410;
       case RefusedException.SERVICE_THREW -> 500;
-      case TypedQuota.EXCEEDED -> 507;
+      case TypedService.QUOTA_EXCEEDED -> 507;
       default -> 422;
     };
   }

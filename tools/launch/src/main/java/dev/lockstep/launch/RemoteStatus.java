@@ -55,6 +55,9 @@ final class RemoteStatus {
         "pendingRequests",
         "clients",
         "spare");
+    if (said.has("quotaFormat")) {
+      numbers(said, status, "quotaFormat");
+    }
     status.put("leaseMicros", LeasePolicy.of(view));
     for (String key : List.of("connected", "available", "working")) {
       Set<Integer> named = new HashSet<>();

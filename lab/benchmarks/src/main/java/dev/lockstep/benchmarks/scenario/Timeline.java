@@ -83,7 +83,7 @@ public final class Timeline {
     ClusterConfig cluster =
         ClusterConfig.builder("timeline")
             .hosts(keys, Collections.nCopies(REPLICAS, "127.0.0.1"), base)
-            .managers(List.of(keys.manager()), 1)
+            .quota(0)
             .build();
     ClusterDirectory directory =
         ClusterDirectory.create(folder, cluster, keys, Durability.DURABLE, ReplicaLog::create);

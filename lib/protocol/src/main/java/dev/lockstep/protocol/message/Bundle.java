@@ -30,8 +30,11 @@ public final class Bundle {
 
   private static final int NOT_HELD = -1;
 
-  /** Stands for a result for which {@link #roomForResults} was too little. Compared by identity. */
-  private static final byte[] LEFT_OUT = new byte[0];
+  /**
+   * Stands for a result that is not there, as when {@link #roomForResults} was too little. Compared
+   * by identity.
+   */
+  public static final byte[] LEFT_OUT = new byte[0];
 
   private Bundle() {}
 

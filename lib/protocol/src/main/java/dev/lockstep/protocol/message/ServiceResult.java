@@ -15,6 +15,9 @@ public record ServiceResult(Bytes bytes, Digest digest, int droppedBytes) {
   /** Of a command that answers nothing. */
   public static final ServiceResult EMPTY = of(Bytes.EMPTY);
 
+  /** Of a command that has no result. Its caller is told that it was executed (RULES 11). */
+  public static final ServiceResult NONE = new ServiceResult(Bytes.EMPTY, EMPTY.digest, 1);
+
   public ServiceResult {
     Objects.requireNonNull(bytes, "bytes");
     Objects.requireNonNull(digest, "digest");

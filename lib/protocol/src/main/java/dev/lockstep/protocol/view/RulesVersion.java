@@ -26,8 +26,11 @@ public final class RulesVersion {
    */
   public static final int FOURTH = 4;
 
+  /** Changes only how services execute: random numbers, commands that throw, and quotas. */
+  public static final int FIFTH = 5;
+
   /** The newest rules that this release knows. */
-  public static final int NEWEST = FOURTH;
+  public static final int NEWEST = FIFTH;
 
   private RulesVersion() {}
 

@@ -1,6 +1,7 @@
 package dev.lockstep.services.command;
 
 import dev.lockstep.api.Invoker;
+import dev.lockstep.api.StoreQuota;
 import dev.lockstep.services.ServiceException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -64,7 +65,7 @@ public final class QuotaClient {
    * concurrent writes, and with replicas of a release that has no quota.
    */
   public Optional<Usage> usage() {
-    byte[] command = new ByteWriter().u8(format).u8(QuotaService.GET_QUOTA).toByteArray();
+    byte[] command = command(QuotaService.GET_QUOTA).toByteArray();
     return callIfKnown(
         new Remote.Call<>(
             command, false, reply -> new Usage(reply.i64(), optional(reply.i64()), reply.i64())));
@@ -88,14 +89,20 @@ public final class QuotaClient {
     }
     long quota = quotaBytes.orElse(0);
     byte[] command =
-        new ByteWriter()
-            .u8(format)
-            .u8(QuotaService.SET_QUOTA)
+        command(QuotaService.SET_QUOTA)
             .i64(serial + 1)
             .i64(quota)
             .bytes(approve.apply(QuotaService.statement(format, serial + 1, quota)))
             .toByteArray();
     return callIfKnown(new Remote.Call<>(command, true, reply -> true)).isPresent();
+  }
+
+  private ByteWriter command(int operation) {
+    ByteWriter head = new ByteWriter().u8(format).u8(operation);
+    if (format == StoreQuota.FORMAT) {
+      StoreQuota.MARK.chars().forEach(head::u8);
+    }
+    return head;
   }
 
   private <T> Optional<T> callIfKnown(Remote.Call<T> call) {

@@ -5,6 +5,7 @@ import dev.lockstep.api.StateSize;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 
@@ -87,6 +88,11 @@ public abstract class QuotaService extends CommandService implements StateSize, 
   public final void setFirstQuota(long bytes) {
     firstQuota = bytes;
     quota = bytes;
+  }
+
+  @Override
+  public final OptionalInt quotaFormat() {
+    return OptionalInt.of(format);
   }
 
   @Override

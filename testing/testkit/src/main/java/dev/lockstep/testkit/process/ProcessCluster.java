@@ -110,6 +110,7 @@ public final class ProcessCluster implements AutoCloseable {
     List<Integer> ports = FreePorts.find(3 * builder.replicas);
     ClusterConfig.Builder config =
         ClusterConfig.builder("processes")
+            .quota(0) // a test that wants one gives its parameter
             .mode(builder.mode)
             .limits(builder.limits)
             .tls(builder.tls)

@@ -3,24 +3,18 @@ package dev.lockstep.cli.cluster;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.ServiceHost;
-import dev.lockstep.api.StateSize;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.GroupExtension;
-import dev.lockstep.cli.LocalReplica;
-import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaDirectory;
-import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.gate.Finding;
 import dev.lockstep.gate.ServiceGate;
 import dev.lockstep.launch.ReplicaProcesses;
-import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.replica.HistoryReplay;
 import dev.lockstep.replica.ServiceClass;
 import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.services.Services;
-import dev.lockstep.services.command.QuotaService;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -134,20 +128,10 @@ public record ChosenService(ServiceRecord named, boolean isChange, boolean accep
    *     replica must not run it
    */
   ServiceReplica.Builder replica(ReplicaDirectory directory) throws IOException {
-    boolean isFounding =
-        directory.cluster().view().rulesVersion() > RulesVersion.FIRST
-            && new LocalReplica(directory).isNew();
     GroupExtension extension = Applications.extension(directory.cluster().parameters());
     extension.checkReplica(directory);
     return builder(
-        directory,
-        host -> {
-          Executable service = create(host);
-          if (isFounding && !host.isStoreOnDisk()) {
-            requireRoom(firstQuota(service, directory.cluster(), extension));
-          }
-          return (Executable & Recoverable) extension.wrap(host, service);
-        });
+        directory, host -> (Executable & Recoverable) extension.wrap(host, create(host)));
   }
 
   /** See {@link HistoryReplay#isFrom}. Runs none of the service's code. */
@@ -165,27 +149,6 @@ public record ChosenService(ServiceRecord named, boolean isChange, boolean accep
       return HistoryReplay.fingerprint(Class.forName(className(named.service()), false, loader));
     } catch (ClassNotFoundException e) {
       throw new IOException("there is no class " + named.service(), e);
-    }
-  }
-
-  /** The quota that {@code init} chose, or 0. A user's service may have one that it did not. */
-  private static long firstQuota(
-      Executable service, ClusterConfig cluster, GroupExtension extension) {
-    if (service instanceof QuotaService) {
-      return ReservedParameters.quota(cluster.parameters()).orElse(0);
-    }
-    return extension.service().isPresent() && service instanceof StateSize sized
-        ? sized.quotaBytes().orElse(0)
-        : 0;
-  }
-
-  /** Once the group has data, a replica only warns, because it may be needed to lower the quota. */
-  private static void requireRoom(long quota) {
-    long heap = Runtime.getRuntime().maxMemory();
-    if (quota > heap / 2) {
-      throw new IllegalArgumentException(
-          "clients could fill this heap of %d MiB, because the new group's quota is %d MiB; raise -Xmx to four times that, or make the group again with 'init --heap'"
-              .formatted(heap >> 20, quota >> 20));
     }
   }
 

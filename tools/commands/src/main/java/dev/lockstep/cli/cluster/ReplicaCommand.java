@@ -100,10 +100,10 @@ public final class ReplicaCommand implements Callable<Integer> {
           .execute(directory.toAbsolutePath().toString());
     }
     if (System.getenv("LOCKSTEP_LOG") == null) {
-      ((Logger) LoggerFactory.getLogger("dev.lockstep")).setLevel(Level.INFO);
+      ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.INFO);
     }
     LocalReplica local = new LocalReplica(opened);
-    service.warnOfDefault(local, spec.commandLine().getOut());
+
     return run(opened, service.choose(local));
   }
 

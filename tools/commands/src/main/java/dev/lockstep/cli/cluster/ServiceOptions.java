@@ -8,7 +8,6 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.services.Services;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +26,7 @@ public final class ServiceOptions {
       paramLabel = "NAME|CLASS",
       description =
           "The service: map, kv, counter, echo, or the name of a class (default: the"
-              + " one recorded with the data; map in a new group).")
+              + " one recorded with the data; map in a new group on one machine).")
   private String service;
 
   @Option(
@@ -92,6 +91,11 @@ public final class ServiceOptions {
               + " has no record of the group's service, and a wrong one would damage the"
               + " data; give --service once, and it is recorded");
     }
+    if (isNewGroup && mayHaveOtherMachines(replica)) {
+      throw new IOException(
+          replica.folder()
+              + " is new, and the group has other machines, which may run any service; give their --service once, such as --service map, and it is recorded");
+    }
     return chosen(FOR_NEW_GROUPS, "");
   }
 
@@ -103,22 +107,6 @@ public final class ServiceOptions {
   /** Whether the options name code. */
   boolean isGiven() {
     return service != null || classpath != null;
-  }
-
-  /** Warns if a new replica gets the default service, which other machines may not run. */
-  void warnOfDefault(LocalReplica replica, PrintWriter out) throws IOException {
-    if (service == null
-        && replica.service().isEmpty()
-        && replica.isNew()
-        && choose(replica).named().service().equals(FOR_NEW_GROUPS)
-        && mayHaveOtherMachines(replica)) {
-      out.printf(
-          "WARNING: replica %d gets the default service %s. If the other machines run another one,"
-              + " give their --service with --change-service: at its next start, or to"
-              + " 'lockstep repair' once it has diverged.%n",
-          replica.id(), FOR_NEW_GROUPS);
-      out.flush();
-    }
   }
 
   /**

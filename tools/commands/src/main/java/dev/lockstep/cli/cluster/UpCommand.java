@@ -6,6 +6,7 @@ import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.LocalReplicas;
 import dev.lockstep.cli.WanOptions;
+import dev.lockstep.cli.managers.DefaultQuota;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.cli.options.Quantities;
@@ -108,17 +109,13 @@ public final class UpCommand implements Callable<Integer> {
             folder.open(),
             replica -> changed.addTo(chosen.get(replica.settings().id()).command(replica)));
     wan.apply(spec, folder.open().path(), processes);
-    for (LocalReplica replica : starting) {
-      service.warnOfDefault(replica, spec.commandLine().getOut());
-    }
+
     boolean all = BackgroundProcesses.up(processes, timeout, spec.commandLine().getOut());
     if (all && isFounding && chosen.get(starting.get(0).id()).isOwn()) {
       FirstVersion.adopt(folder.open(), starting, timeout, spec.commandLine().getOut());
     }
     if (all) {
-      for (Application application : Applications.all()) {
-        application.afterUp(folder.open(), spec.commandLine().getOut());
-      }
+      DefaultQuota.setIfNew(folder.open(), isFounding, spec.commandLine().getOut());
     } else {
       for (LocalReplica replica : replicas) {
         replica.printUnfinished(spec.commandLine().getOut());

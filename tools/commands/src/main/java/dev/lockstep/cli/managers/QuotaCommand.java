@@ -42,10 +42,10 @@ public abstract class QuotaCommand extends ApplicationArgument implements Callab
   /** Connects to a group of the application. */
   protected abstract ServiceProxy connect() throws IOException;
 
-  protected abstract QuotaClient quota(ServiceProxy proxy);
+  protected abstract QuotaClient quota(ServiceProxy proxy) throws IOException, InterruptedException;
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     OptionalLong wanted;
     try {
       wanted = size == null ? OptionalLong.empty() : QuotaOptions.parse(size);
@@ -60,6 +60,10 @@ public abstract class QuotaCommand extends ApplicationArgument implements Callab
           || approval.carryOut(
               directory(), proxy, new StateQuotaCommand(client.change(serial, wanted)), out)) {
         client.usage().ifPresent(usage -> print(usage, out));
+        if (wanted.isPresent()) {
+          DefaultQuota.warnIfAboveHeap(
+              directory(), wanted.getAsLong(), spec.commandLine().getErr());
+        }
       }
     }
     return 0;

@@ -6,6 +6,7 @@ import dev.lockstep.cli.Main;
 import dev.lockstep.cli.fixtures.ManualPage;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.launch.JavaCommand;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -264,6 +265,6 @@ class EtcdCommandsTest {
     assertThat(group.path("g/replica-0/replica.yaml"))
         .content()
         .containsOnlyOnce("version:")
-        .contains("version: 4");
+        .contains("version: " + RulesVersion.NEWEST);
   }
 }

@@ -162,7 +162,9 @@ public record FabricInit(
     ClusterConfig.Builder builder =
         ClusterConfig.builder(NAME)
             .limits(limits((int) Math.min(MOST_REQUEST_BYTES, largest + REQUEST_ROOM_BYTES)))
-            .members(members);
+            .members(members)
+            .open() // until the callers add the authorities
+            .quota(0);
     if (!heavy.isEmpty()) {
       View equal = builder.build().view();
       builder.weights(Weights.of(equal.mode(), equal.faults(), equal.leaderOrder(), heavy));

@@ -61,9 +61,7 @@ record GatewayRoutes(Path folder, int commandBytes, boolean isServiceKnown, List
     GroupExtension extension = Applications.extension(client.cluster());
     String service = service(client, named);
     List<Route> routes =
-        new ArrayList<>(
-            ServiceRoutes.calls(
-                proxy.reportingExceptions(), !extension.equals(GroupExtension.NONE)));
+        new ArrayList<>(ServiceRoutes.calls(proxy, !extension.equals(GroupExtension.NONE)));
     routes.add(ServiceRoutes.pushes(proxy));
     if (!service.startsWith("dev.lockstep.services.") && extension.service().isEmpty()) {
       routes.addAll(TypedRoutes.of(proxy));

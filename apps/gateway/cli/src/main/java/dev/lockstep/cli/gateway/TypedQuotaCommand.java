@@ -1,24 +1,25 @@
 package dev.lockstep.cli.gateway;
 
-import dev.lockstep.apps.gateway.Descriptions;
 import dev.lockstep.cli.ClientFolders;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.managers.QuotaCommand;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.client.ServiceProxy;
-import dev.lockstep.services.ServiceException;
+import dev.lockstep.launch.GroupSurvey;
+import dev.lockstep.launch.GroupSurveyor;
 import dev.lockstep.services.command.QuotaClient;
-import dev.lockstep.typed.TypedQuota;
 import java.io.IOException;
-import java.util.concurrent.CompletionException;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 
 /** The {@code lockstep quota} command. */
 @Command(
     name = "quota",
-    description = "Print the size of a typed service's state and its quota, or set the quota.",
+    description = "Print the size of the state and its quota, or set the quota.",
     versionProvider = BuildVersion.class)
 @NullMarked
 final class TypedQuotaCommand extends QuotaCommand {
@@ -33,31 +34,26 @@ final class TypedQuotaCommand extends QuotaCommand {
 
   /** Another service must not get the command, which may mean something to it. */
   @Override
-  protected QuotaClient quota(ServiceProxy proxy) {
-    try {
-      if (Descriptions.ask(proxy).join().isEmpty()) {
-        throw new CommandFailure(
-            "The group runs no typed service; an application has its own command, such as 'lockstep kv quota'");
-      }
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+  protected QuotaClient quota(ServiceProxy proxy) throws IOException, InterruptedException {
+    GroupSurvey survey;
+    try (GroupSurveyor surveyor = new GroupSurveyor(ClientFolders.open(directory()))) {
+      survey = surveyor.survey();
     }
-    QuotaClient client = new QuotaClient(proxy, TypedQuota.FORMAT);
-    try {
-      client.usage(); // brings the proxy to the current view
-    } catch (ServiceException e) {
-      requireRules(proxy);
-      throw e;
-    }
-    requireRules(proxy);
-    return client;
-  }
-
-  private void requireRules(ServiceProxy proxy) {
-    if (proxy.view().rulesVersion() < TypedQuota.FIRST_RULES) {
+    int needed = survey.view().byzantine() ? survey.view().faults() + 1 : 1;
+    List<Integer> formats =
+        survey.statuses().entrySet().stream()
+            .filter(each -> survey.view().contains(each.getKey()))
+            .map(each -> each.getValue().path("quotaFormat").asInt(-1))
+            .toList();
+    int format =
+        formats.stream()
+            .filter(each -> Collections.frequency(formats, each) >= needed)
+            .max(Comparator.naturalOrder())
+            .orElseThrow(() -> new CommandFailure(proxy.explainTimeout("Too few replicas answer")));
+    if (format < 0) {
       throw new CommandFailure(
-          "A typed service has a quota from version %d of the group's rules on; run 'lockstep view upgrade-rules %s --to %1$d'"
-              .formatted(TypedQuota.FIRST_RULES, directory()));
+          "The group's service has no quota that this command can set; an application has its own command, such as 'lockstep etcd quota', and a group of an earlier release needs 'lockstep upgrade'");
     }
+    return new QuotaClient(proxy, format);
   }
 }

@@ -122,15 +122,16 @@ class ShopTest extends GroupTest {
   }
 
   @Test
-  void aGroupThatNamesNoHeapHasNoQuota() {
+  void upFitsTheQuotaOfAGroupThatNamesNoHeap() throws Exception {
     start("");
-    assertThat(group.ok("quota @g")).contains("Quota: none");
+    assertThat(group.json("quota @g").path("quota_bytes").asLong())
+        .isBetween(17L << 20, Runtime.getRuntime().maxMemory() / 4);
   }
 
   @Test
   void olderGroupGetsNoQuotaFromItsSwitchOfRules() throws Exception {
     start("--rules 3");
-    assertThat(group.refused("quota @g")).contains("upgrade-rules");
+    assertThat(group.refused("quota @g")).contains("lockstep upgrade");
     group.ok("view upgrade-rules @g --to 4");
     assertThat(group.ok("quota @g")).contains("Quota: none");
     group.ok("down @g");
@@ -141,7 +142,8 @@ class ShopTest extends GroupTest {
 
   @Test
   void anotherServiceGetsNoQuotaCommand() {
-    startOne("");
-    assertThat(group.refused("quota @g")).contains("no typed service");
+    group.init("--replicas 1");
+    group.ok("up @g --service echo");
+    assertThat(group.refused("quota @g")).contains("no quota that this command can set");
   }
 }

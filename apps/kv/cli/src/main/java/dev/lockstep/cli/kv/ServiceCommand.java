@@ -8,6 +8,7 @@ import dev.lockstep.cli.RoutingClient;
 import dev.lockstep.cli.Text;
 import dev.lockstep.cli.cluster.Connector;
 import dev.lockstep.cli.managers.ApprovalOptions;
+import dev.lockstep.cli.managers.DefaultQuota;
 import dev.lockstep.cli.managers.QuotaChange;
 import dev.lockstep.cli.managers.QuotaOptions;
 import dev.lockstep.cli.options.Quantities;

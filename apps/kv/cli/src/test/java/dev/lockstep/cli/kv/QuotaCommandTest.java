@@ -10,6 +10,7 @@ import dev.lockstep.cli.cluster.Connector;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.cli.managers.ApprovalOptions;
+import dev.lockstep.cli.managers.DefaultQuota;
 import dev.lockstep.cli.managers.QuotaChange;
 import dev.lockstep.cli.managers.QuotaOptions;
 import dev.lockstep.client.ServiceProxy;
@@ -92,7 +93,7 @@ class QuotaCommandTest {
 
   private String setDefault() throws Exception {
     StringWriter out = new StringWriter();
-    DefaultQuota.setIfNew(cluster, new PrintWriter(out));
+    DefaultQuota.setIfNew(cluster, false, new PrintWriter(out));
     return out.toString();
   }
 
@@ -164,7 +165,7 @@ class QuotaCommandTest {
       assertThat(group.run("map @g quota 1MiB").err()).doesNotContain("heap");
       assertThat(group.run("map @g quota 9TiB").err()).contains("fill the heap of replica 0");
       group.ok("map @g quota none");
-      assertThat(group.ok("status @g")).contains("no state quota", "lockstep map quota DIR");
+      assertThat(group.ok("status @g")).contains("no state quota", "lockstep quota DIR");
       assertThat(group.ok("up @g")).doesNotContain("quota");
       assertThat(group.ok("map @g quota")).contains("Quota: none");
     }

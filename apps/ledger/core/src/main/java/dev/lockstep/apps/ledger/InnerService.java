@@ -8,24 +8,19 @@ import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.api.TimedService;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Calls the wrapped service and its replier, the same way on a replica and in an audit. */
 @NullMarked
 final class InnerService {
-  private static final Logger LOG = LoggerFactory.getLogger(Ledger.class);
+
   private static final byte[] EMPTY = {};
-  private static final long LOG_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(6);
 
   private final Executable service;
-  private long loggedAt = System.nanoTime() - LOG_PAUSE_NANOS;
 
   InnerService(Executable service) {
     this.service = service;
@@ -53,8 +48,11 @@ final class InnerService {
               contexts.get(0),
               () -> Arrays.copyOf(batch.executeOrdered(all, List.copyOf(contexts)), all.length),
               together);
+      Throwable thrown = contexts.get(0).thrownOrNull();
+      if (thrown != null) {
+        contexts.forEach(each -> each.markAsThrown(thrown));
+      }
     }
-
     for (int i = 0; i < commands.size(); i++) {
       byte[] command = commands.get(i);
       MessageContext context = contexts.get(i);
@@ -129,10 +127,7 @@ final class InnerService {
           || (e instanceof VirtualMachineError && !(e instanceof StackOverflowError))) {
         throw (Error) e;
       }
-      if (System.nanoTime() - loggedAt >= LOG_PAUSE_NANOS) {
-        loggedAt = System.nanoTime();
-        LOG.warn("the service threw at {}", context, e);
-      }
+      context.markAsThrown(e);
       return otherwise;
     }
   }

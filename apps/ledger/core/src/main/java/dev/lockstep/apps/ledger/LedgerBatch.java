@@ -1,5 +1,6 @@
 package dev.lockstep.apps.ledger;
 
+import dev.lockstep.api.ExecutionRule;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
@@ -124,7 +125,7 @@ final class LedgerBatch {
     if (inner.isRead(command, context)) {
       executeGroup();
       byte[] result = inner.orderedQuery(command, context);
-      replies.accept(wantsIndex ? withNumber(Operation.NO_ENTRY, result) : result);
+      reply(context, wantsIndex, Operation.NO_ENTRY, result);
     } else if (!isAdmitted(command, context)) {
       return;
     } else if (limit.allows(usedBytes() + Entry.BYTES + command.length)) {
@@ -151,7 +152,7 @@ final class LedgerBatch {
   }
 
   private void addEntry(Entry.Kind kind, Call call, byte[] result) {
-    replies.accept(call.wantsIndex ? withNumber(journal.size() + entries.size(), result) : result);
+    reply(call.context, call.wantsIndex, journal.size() + entries.size(), result);
     Bytes resultHash = new Bytes(Merkle.sha256(result));
     entries.add(
         new Entry(
@@ -162,6 +163,15 @@ final class LedgerBatch {
                 new Bytes(call.hash),
                 resultHash)
             .encode());
+  }
+
+  /** A command that threw gets no index, which would make its reply look like a result. */
+  private void reply(MessageContext context, boolean wantsIndex, long index, byte[] result) {
+    boolean hasFailed =
+        result.length == 0
+            && context.thrownOrNull() != null
+            && ExecutionRule.NO_RESULT_AFTER_EXCEPTION.holdsIn(context);
+    replies.accept(wantsIndex && !hasFailed ? withNumber(index, result) : result);
   }
 
   static byte[] withNumber(long number, byte[] rest) {

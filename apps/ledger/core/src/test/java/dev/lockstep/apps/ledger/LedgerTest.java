@@ -92,7 +92,7 @@ class LedgerTest {
               bytes("1"),
               bytes("1"),
               LedgerBatch.withNumber(Operation.NO_ENTRY, bytes("1")),
-              LedgerBatch.withNumber(1, bytes("")),
+              bytes(""), // no index, which would make the failure look like a result
               LedgerBatch.withNumber(2, bytes("")),
               LedgerBatch.withNumber(2, bytes("")),
               bytes("3")

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.api.Attesting;
 import dev.lockstep.api.BatchExecutable;
+import dev.lockstep.api.CommandThrewException;
 import dev.lockstep.api.DirectQueries;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.MessageContext;
@@ -90,7 +91,10 @@ class ReceiptsTest {
       }
 
       client.append(new byte[32]);
-      client.call(bytes("throw"));
+      assertThatThrownBy(() -> client.call(bytes("throw")))
+          .isInstanceOfSatisfying(
+              CommandThrewException.class,
+              e -> assertThat(e.thrownClass()).endsWith("IllegalStateException"));
       assertThat(mirror(client).size()).isEqualTo(303);
       assertThat(audit(trust, new Tally()).size()).isEqualTo(303);
       Files.write(folder.resolve("mirror/commands"), bytes("X"), StandardOpenOption.WRITE);

@@ -93,6 +93,7 @@ public final class LocalSqlCluster implements AutoCloseable {
     config =
         ClusterConfig.builder("local-sql")
             .local(keys)
+            .quota(0)
             .faults(settings.faults)
             .limits(settings.limits)
             .checkpointPeriod(settings.checkpointPeriod)

@@ -1,0 +1,35 @@
+package dev.lockstep.api;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What each version of the group's rules changes in the execution of commands. A logged command
+ * runs under the version that ordered it, so it keeps its effect. For Lockstep's own classes.
+ */
+@NullMarked
+public enum ExecutionRule {
+  /** A typed service has a quota. */
+  TYPED_QUOTA(4),
+  /** {@link MessageContext#random} is a hash, and not a generator with 48 bits of state. */
+  HASHED_RANDOM(5),
+  /** A command that throws has no result, where it had an empty one. */
+  NO_RESULT_AFTER_EXCEPTION(5),
+  /** Each {@link StoredService} has a quota, and gets even the smallest first one. */
+  STORE_QUOTA(5);
+
+  private final int since;
+
+  ExecutionRule(int since) {
+    this.since = since;
+  }
+
+  /** Whether this version of the group's rules has it. */
+  public boolean holdsUnder(int rulesVersion) {
+    return rulesVersion >= since;
+  }
+
+  /** Whether it holds for this command. */
+  public boolean holdsIn(MessageContext context) {
+    return holdsUnder(context.rulesVersion());
+  }
+}
