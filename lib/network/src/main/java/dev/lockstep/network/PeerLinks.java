@@ -248,14 +248,9 @@ public final class PeerLinks implements AutoCloseable {
   }
 
   /**
-   * From now on, refuses replicas whose release does not know rules version 2. Such a replica could
-   * take the state past the switch and then execute under the wrong rules. Also before the start.
+   * Ends and refuses the connections of other versions, also before the start. A requirement is
+   * never lowered.
    */
-  public void requireUpgradedPeers() {
-    require(WireVersions.UPGRADED_PEERS);
-  }
-
-  /** The same for any versions. A requirement is never lowered. */
   public void require(WireVersions needed) {
     if (needed.oldest() > versions.oldest()) {
       versions = needed;

@@ -5,7 +5,6 @@ import dev.lockstep.config.Contacts;
 import dev.lockstep.network.Endpoint;
 import dev.lockstep.network.PeerLinks;
 import dev.lockstep.network.wire.WireVersions;
-import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import java.util.HashSet;
 import java.util.List;
@@ -33,7 +32,7 @@ final class GroupContacts {
     this.contacts = contacts;
     this.links = links;
     wanted = cluster.members().stream().map(ClusterConfig.Member::id).toList();
-    admitPeersOf(cluster.view());
+    links.require(WireVersions.knowing(cluster.view()));
   }
 
   /**
@@ -43,7 +42,7 @@ final class GroupContacts {
    */
   void follow(View view, List<Integer> peers) {
     contacts.follow(view);
-    admitPeersOf(view);
+    links.require(WireVersions.knowing(view));
     if (view.equals(contacts.domains().restoredView(view.id()))) {
       forgotten.addAll(wanted);
       forgotten.addAll(peers);
@@ -65,16 +64,6 @@ final class GroupContacts {
     if (!peers.equals(wanted)) {
       wanted = peers;
       connect();
-    }
-  }
-
-  private void admitPeersOf(View view) {
-    if (view.rulesVersion() >= RulesVersion.FOURTH) {
-      links.require(WireVersions.FOURTH_RULES);
-    } else if (view.rulesVersion() == RulesVersion.THIRD) {
-      links.require(WireVersions.THIRD_RULES);
-    } else if (view.rulesVersion() > RulesVersion.FIRST) {
-      links.requireUpgradedPeers();
     }
   }
 

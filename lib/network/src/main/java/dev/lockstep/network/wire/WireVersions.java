@@ -1,5 +1,7 @@
 package dev.lockstep.network.wire;
 
+import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.View;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -15,17 +17,28 @@ public record WireVersions(int oldest, int newest) {
    * Between replicas. Version 7 has the bytes of version 6, and says that its speaker knows rules
    * version 2. Version 8 says the same of rules version 3, and adds the comparison of effects.
    * Version 9 says it of rules version 4, and its greetings name the generation and the process.
+   * Each later version of the rules takes the next number.
    */
-  public static final WireVersions PEERS = new WireVersions(SUPPORTED.oldest, 9);
-
-  /** Between the replicas of a group under rules version 2. */
-  public static final WireVersions UPGRADED_PEERS = new WireVersions(7, PEERS.newest);
+  public static final WireVersions PEERS =
+      new WireVersions(SUPPORTED.oldest, ofRules(RulesVersion.NEWEST));
 
   /** Between replicas that know rules version 3 and compare effects. */
   public static final WireVersions THIRD_RULES = new WireVersions(8, PEERS.newest);
 
   /** Between the replicas of a group under rules version 4. */
   public static final WireVersions FOURTH_RULES = new WireVersions(9, PEERS.newest);
+
+  /**
+   * The versions of the replicas that know a view's rules. Another replica could take a state from
+   * after the switch, and then execute under the wrong rules.
+   */
+  public static WireVersions knowing(View view) {
+    return new WireVersions(Math.max(PEERS.oldest, ofRules(view.rulesVersion())), PEERS.newest);
+  }
+
+  private static int ofRules(int rulesVersion) {
+    return 5 + rulesVersion;
+  }
 
   public boolean contains(int version) {
     return version >= oldest && version <= newest;

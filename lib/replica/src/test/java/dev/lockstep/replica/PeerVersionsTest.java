@@ -1,0 +1,24 @@
+package dev.lockstep.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.network.wire.WireVersions;
+import dev.lockstep.protocol.view.View;
+import org.junit.jupiter.api.Test;
+
+class PeerVersionsTest {
+  private static final int RELEASE_0_6 = 9;
+
+  @Test
+  void theSwitchToTheNewestRulesShutsOutTheReplicasThatLackThem() {
+    View fourth =
+        ClusterConfig.builder("one").local(ClusterKeys.generate(1)).rulesVersion(4).build().view();
+    WireVersions after = WireVersions.knowing(fourth.withRulesVersion(5));
+
+    assertThat(WireVersions.knowing(fourth).contains(RELEASE_0_6)).isTrue();
+    assertThat(after.contains(RELEASE_0_6)).isFalse();
+    assertThat(after.contains(WireVersions.PEERS.newest())).isTrue();
+  }
+}
