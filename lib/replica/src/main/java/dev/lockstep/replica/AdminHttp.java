@@ -1,6 +1,7 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.network.ExchangeListener;
+import dev.lockstep.network.HttpRefusal;
 import dev.lockstep.network.Transports;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -203,7 +204,10 @@ final class AdminHttp implements AutoCloseable {
       } else if (!request.method().equals(HttpMethod.GET)) {
         bad(405, "not understood\n");
       } else {
-        enqueue(new QueryStringDecoder(request.uri()).rawPath());
+        HttpRefusal.of("GET", request.headers()::getAll, false)
+            .ifPresentOrElse(
+                refusal -> bad(refusal.status(), refusal.detail() + "\n"),
+                () -> enqueue(new QueryStringDecoder(request.uri()).rawPath()));
       }
     }
 

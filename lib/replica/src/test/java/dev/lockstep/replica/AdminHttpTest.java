@@ -94,7 +94,8 @@ class AdminHttpTest {
     assertThat(say("\u0016\u0003\u0001 nonsense\r\n\r\n")).startsWith("HTTP/1.1 400");
     assertThat(say("POST /a HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 405");
     assertThat(say("x".repeat(9000))).startsWith("HTTP/1.1 431");
-    assertThat(server.count(AdminHttp.Event.BAD_REQUEST)).isEqualTo(3);
+    assertThat(say("GET /a HTTP/1.1\r\nIf-Match: *\r\n\r\n")).startsWith("HTTP/1.1 400");
+    assertThat(server.count(AdminHttp.Event.BAD_REQUEST)).isEqualTo(4);
   }
 
   @Test

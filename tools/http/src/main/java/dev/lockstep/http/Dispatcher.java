@@ -3,6 +3,7 @@ package dev.lockstep.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.lockstep.network.HttpRefusal;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.vertx.core.Context;
@@ -129,6 +130,8 @@ final class Dispatcher {
     private String name = "none";
     private int size;
     private long timer = -1;
+    private boolean isStream;
+    private boolean isMisunderstood;
     private boolean isCalling;
     private boolean isOver;
 
@@ -155,7 +158,6 @@ final class Dispatcher {
     }
 
     void begin() {
-      connections.requireRoom(request.connection());
       access.checkSource(request.headers().getAll("Host"), request.getHeader("Origin"));
       String[] path = Objects.requireNonNullElse(request.path(), "").split("/", -1);
       Set<String> methods = new TreeSet<>();
@@ -169,6 +171,7 @@ final class Dispatcher {
           methods.add(route.spec.method);
         }
       }
+      connections.requireRoom(request.connection());
       if (methods.isEmpty()) {
         throw Problem.notExecuted(
             404, "unknown-route", "There is no route " + request.path() + ".");
@@ -186,11 +189,13 @@ final class Dispatcher {
 
     private void receive(Route route, Map<String, String> variables) {
       name = route.name();
+      isStream = route.isStream() && !isHead();
+      connections.requireRoom(request.connection());
       if (!route.spec.isOpen) {
         caller.access.checkToken(request.getHeader("Authorization"));
         connections.authenticated(request.connection());
       }
-      Preconditions.check(route, request.headers()::contains);
+      requireUnderstood(route);
       Map<String, String> query = Request.parseQuery(request.query(), route);
       Route.Content body = route.spec.body;
       String type = Objects.requireNonNullElse(request.getHeader("Content-Type"), "");
@@ -199,9 +204,6 @@ final class Dispatcher {
           && !type.split(";", 2)[0].strip().equalsIgnoreCase(Route.JSON)) {
         throw Problem.notExecuted(
             415, "wrong-content-type", "Send the body with 'Content-Type: application/json'.");
-      } else if (request.headers().contains("Content-Encoding")) {
-        throw Problem.notExecuted(
-            415, "wrong-content-type", "Send the body without a Content-Encoding.");
       }
       int most = body == null ? 0 : bounds.bodyBytes();
       String length = request.getHeader("Content-Length");
@@ -229,6 +231,22 @@ final class Dispatcher {
                     throw Problem.badRequest("The body is cut off or malformed.");
                   }));
       request.endHandler(end -> guarded(() -> call(route, variables, query)));
+    }
+
+    private void requireUnderstood(Route route) {
+      Route.Content body = route.spec.body;
+      HttpRefusal refusal =
+          HttpRefusal.of(
+                  request.method().name(),
+                  header -> route.describes(header) ? List.of() : request.headers().getAll(header),
+                  body != null && body.mediaType().equals(Route.JSON))
+              .orElse(null);
+      if (refusal != null) {
+        isMisunderstood = true;
+        throw Problem.notExecuted(refusal.status(), refusal.code(), refusal.detail());
+      } else if (request.headers().getAll(IdempotencyKeys.HEADER).size() > 1) {
+        throw Problem.badRequest("The header " + IdempotencyKeys.HEADER + " is given twice.");
+      }
     }
 
     private void requireSize(long bytes, int most) {
@@ -322,6 +340,10 @@ final class Dispatcher {
       parts.clear();
       loop.owner().cancelTimer(timer);
       listener.answered(name, response.status, System.nanoTime() - began);
+      write(isStream && response.asksForRetry() ? response.asEndedStream() : response);
+    }
+
+    private void write(Response response) {
       HttpServerResponse out = request.response();
       if (out.closed()) {
         return;
@@ -343,6 +365,9 @@ final class Dispatcher {
       }
       connections.sending(
           request.connection(), response.body.length, out.end(Buffer.buffer(response.body)));
+      if (isMisunderstood && request.headers().contains("Transfer-Encoding")) {
+        request.connection().close(); // the end of its body is unknown
+      }
     }
 
     /**
@@ -350,7 +375,7 @@ final class Dispatcher {
      * refusal.
      */
     private void drain() {
-      if (request.headers().contains("Expect")) {
+      if (isMisunderstood || request.headers().contains("Expect")) {
         request.response().putHeader("Connection", "close");
       }
       if (!request.isEnded()) {

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.lockstep.api.Invoker;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -71,7 +73,7 @@ public final class Request {
 
   /** A variable of the path, as text. */
   public String path(String name) {
-    return new String(pathBytes(name), UTF_8);
+    return text(name, pathBytes(name));
   }
 
   /** A variable of the path. Percent-encoding can give it any bytes. */
@@ -85,7 +87,7 @@ public final class Request {
   }
 
   public Optional<String> query(String name) {
-    return queryBytes(name).map(bytes -> new String(bytes, UTF_8));
+    return queryBytes(name).map(bytes -> text(name, bytes));
   }
 
   public Optional<byte[]> queryBytes(String name) {
@@ -109,6 +111,14 @@ public final class Request {
   /** The body as a record whose required components are all there. */
   public <T> T json(Class<T> type) {
     return JsonBodies.read(body, type);
+  }
+
+  private static String text(String name, byte[] bytes) {
+    try {
+      return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    } catch (CharacterCodingException e) {
+      throw Problem.badRequest("'" + name + "' must be text in UTF-8.");
+    }
   }
 
   private static long number(String name, String text, long least, long most) {

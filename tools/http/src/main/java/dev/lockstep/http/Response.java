@@ -62,7 +62,7 @@ public final class Response {
   }
 
   private static Response streaming(Consumer<Subscriber> events) {
-    return new Response(200, Map.of("Content-Type", "text/event-stream"), NOTHING, events);
+    return new Response(200, Map.of("Content-Type", Route.EVENTS), NOTHING, events);
   }
 
   public Response withStatus(int other) {
@@ -73,6 +73,15 @@ public final class Response {
     Map<String, String> more = new HashMap<>(headers);
     more.put(name, value);
     return new Response(status, more, body, events);
+  }
+
+  /**
+   * A passing problem as a stream without events. An {@code EventSource} connects again when a
+   * stream ends, but never after a status other than 200.
+   */
+  Response asEndedStream() {
+    String text = "retry: 1000\n: " + new String(body, UTF_8).strip() + "\n\n";
+    return of(Route.EVENTS, text.getBytes(UTF_8));
   }
 
   boolean asksForRetry() {

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class Route {
   static final String JSON = "application/json";
+  static final String EVENTS = "text/event-stream";
   static final String BYTES = "application/octet-stream";
 
   record Parameter(String name, String place, Class<?> type, String description) {}
@@ -86,6 +87,17 @@ public final class Route {
   /** The name of the operation. */
   public String name() {
     return spec.name;
+  }
+
+  /** Whether it answers with server-sent events. */
+  boolean isStream() {
+    return spec.reply != null && spec.reply.mediaType().equals(EVENTS);
+  }
+
+  /** Whether its handler gets this header, and so honors it. */
+  boolean describes(String header) {
+    return spec.parameters.stream()
+        .anyMatch(each -> each.place().equals("header") && each.name().equalsIgnoreCase(header));
   }
 
   /** The path's variables, still percent-encoded; null if the path is not this route's. */

@@ -60,7 +60,14 @@ class WebServerTest {
             Route.get("/echo/{text}", "echo", "")
                 .restOfPath("text", "")
                 .async(call -> completedFuture(Response.bytes(call.pathBytes("text")))),
+            Route.get("/name/{text}", "name", "")
+                .path("text", "")
+                .async(call -> completedFuture(Response.text(call.path("text")))),
+            Route.get("/follow", "follow", "")
+                .returnsText("text/event-stream")
+                .async(call -> hold()),
             Route.get("/events", "events", "")
+                .returnsText("text/event-stream")
                 .async(call -> completedFuture(Response.events(events))));
     server =
         WebServer.start(
@@ -305,12 +312,52 @@ class WebServerTest {
     readUntil(listener, ": listening\n\n");
     events.publish("push", Map.of("n", 1));
     assertThat(readUntil(listener, "}\n\n")).endsWith("event: push\ndata: {\"n\":1}\n\n");
-    assertRefused(get("/events"), 429, "event streams");
+    assertRetried(ask(get("/events")), "event streams");
     int sent = 0;
-    while (ask(get("/events")).contains(" 429 ")) {
+    while (ask(get("/events")).contains("retry: ")) {
       assertThat(sent++).isLessThan(200);
       events.publish("push", "a".repeat(400_000));
     }
+  }
+
+  /** An EventSource connects again after the end of a stream, and never after another status. */
+  private static void assertRetried(String response, String reason) {
+    assertThat(response)
+        .startsWith("HTTP/1.1 200")
+        .contains("text/event-stream", "retry: ", reason);
+  }
+
+  @Test
+  void aStreamEndsForAPassingConditionAndIsRefusedForALastingOne() throws Exception {
+    Socket early = send(get("/follow"));
+    held.take().completeExceptionally(Problem.notExecuted(503, "unavailable", "No\n\nquorum."));
+    assertRetried(response(early), "No\\n\\nquorum.");
+    Socket late = send(get("/follow"));
+    held.take().completeExceptionally(Problem.notExecuted(410, "trimmed", "It is gone."));
+    assertThat(response(late)).startsWith("HTTP/1.1 410");
+  }
+
+  @Test
+  void aRequestThatIsNotUnderstoodWholeIsRefused() throws IOException {
+    assertRefused(post("/hold", "Content-Range: bytes 1-1/2\r\n", "a"), 400, "Content-Range");
+    assertRefused(
+        "POST /hold HTTP/1.1\r\n" + HEAD + "Transfer-Encoding: gzip, chunked\r\n\r\n0\r\n\r\n",
+        501,
+        "chunked");
+    assertRefused(post("/hold", "Idempotency-Key: a\r\nIdempotency-Key: b\r\n", "a"), 400, "twice");
+    assertRefused(
+        post("/sum", "Content-Type: application/json; charset=latin1\r\n", "{\"terms\":[]}"),
+        415,
+        "UTF-8");
+    assertRefused(get("/name/%ff"), 400, "UTF-8");
+    assertThat(held).isEmpty();
+  }
+
+  @Test
+  void bytesMayHaveAnyCharset() throws Exception {
+    Socket socket = send(post("/hold", "Content-Type: text/plain; charset=latin1\r\n", "a"));
+    held.take().complete(Response.empty());
+    assertThat(response(socket)).startsWith("HTTP/1.1 204");
   }
 
   private Socket follow(EventFeed feed) throws Exception {
@@ -326,7 +373,7 @@ class WebServerTest {
         List.of(completedFuture(List.of(new EventFeed.Item(7, "a\r\rid: 8"))), second).iterator();
     Socket listener = follow(portions::next);
     assertThat(readUntil(listener, "8\n\n")).endsWith("id: 7\ndata: a\ndata: \ndata: id: 8\n\n");
-    assertRefused(get("/events"), 429, "event streams");
+    assertRetried(ask(get("/events")), "event streams");
     second.completeExceptionally(Problem.badRequest("No\n\nmore."));
     assertThat(readUntil(listener, "}\n\n")).contains("event: problem\ndata: {", "No\\n\\nmore.");
     readUntil(send(get("/events")), ": listening");
@@ -360,17 +407,16 @@ class WebServerTest {
 
   @Test
   void preconditionThatARouteDoesNotDescribeIsRefused() throws IOException {
-    for (String header : List.of("If-Match", "if-none-match", "If")) {
+    for (String header : List.of("If-Match", "if-none-match", "If", "If-Unmodified-Since")) {
       assertRefused(post("/hold", header + ": *\r\n", "a"), 400, "unsupported-precondition");
     }
-    assertRefused(
-        get("/read").replace("Host:", "If-Match: *\r\nHost:"), 400, "cannot check If-Match");
+    assertRefused(get("/read").replace("Host:", "If-Match: *\r\nHost:"), 400, "If-Match");
     assertThat(held).isEmpty();
   }
 
   @Test
-  void datesAreIgnoredBecauseNoResourceHasOne() throws IOException {
-    for (String header : List.of("If-Unmodified-Since", "If-Modified-Since", "If-Range")) {
+  void aReadThatAllowsAShorterAnswerGetsTheWhole() throws IOException {
+    for (String header : List.of("If-Modified-Since", "If-Range")) {
       String dated =
           get("/echo/a").replace("Host:", header + ": Sat, 01 Jan 2000 00:00:00 GMT\r\nHost:");
       assertThat(readUntil(send(dated), "\r\n\r\n")).startsWith("HTTP/1.1 200");

@@ -100,7 +100,10 @@ class HttpTest {
         .contains("too large");
     assertThat(http.post("/v3/kv/txn", "{'compare':[" + "{},".repeat(500_000) + "{}]}").body())
         .contains("too large");
-    assertThat(http.statusFromPage("/v3/kv/put", "{'key':'YQ=='}")).isEqualTo(403);
+    String put = "{'key':'YQ=='}";
+    assertThat(http.statusWith("Origin", "http://page.test", "/v3/kv/put", put)).isEqualTo(403);
+    assertThat(http.statusWith("If-Match", "*", "/v3/kv/put", put)).isEqualTo(400);
+    assertThat(http.statusWith("Content-Encoding", "gzip", "/v3/kv/put", put)).isEqualTo(415);
     assertThat(http.get("/v3/kv/put").statusCode()).isEqualTo(405);
     assertThat(http.post("/v2/keys", "").statusCode()).isEqualTo(404);
     assertThat(http.post("/v3/maintenance/snapshot", "").body()).contains("lockstep backup");

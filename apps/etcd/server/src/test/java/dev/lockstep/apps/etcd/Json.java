@@ -39,10 +39,10 @@ final class Json {
     return CLIENT.send(posting(path, body).build(), HttpResponse.BodyHandlers.ofString());
   }
 
-  int statusFromPage(String path, String body) throws Exception {
+  int statusWith(String header, String value, String path, String body) throws Exception {
     return CLIENT
         .send(
-            posting(path, body).header("Origin", "http://page.test").build(),
+            posting(path, body).header(header, value).build(),
             HttpResponse.BodyHandlers.discarding())
         .statusCode();
   }

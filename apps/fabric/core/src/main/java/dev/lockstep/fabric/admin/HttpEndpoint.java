@@ -1,6 +1,7 @@
 package dev.lockstep.fabric.admin;
 
 import dev.lockstep.network.ExchangeListener;
+import dev.lockstep.network.HttpRefusal;
 import dev.lockstep.network.Transports;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -138,9 +139,12 @@ public final class HttpEndpoint implements AutoCloseable {
 
     private FullHttpResponse answer(FullHttpRequest request) {
       try {
-        return request.decoderResult().isSuccess()
-            ? handler.answer(request)
-            : Responses.error(HttpResponseStatus.BAD_REQUEST, "the request is not valid HTTP");
+        if (request.decoderResult().isFailure()) {
+          return Responses.error(HttpResponseStatus.BAD_REQUEST, "the request is not valid HTTP");
+        }
+        return HttpRefusal.of(request.method().name(), request.headers()::getAll, false)
+            .map(each -> Responses.error(HttpResponseStatus.valueOf(each.status()), each.detail()))
+            .orElseGet(() -> handler.answer(request));
       } catch (RuntimeException e) {
         LOG.error("an HTTP request failed", e);
         return Responses.error(HttpResponseStatus.INTERNAL_SERVER_ERROR, "see the node's log");

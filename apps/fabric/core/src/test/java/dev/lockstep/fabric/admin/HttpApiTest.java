@@ -104,6 +104,17 @@ class HttpApiTest {
   }
 
   @Test
+  void aRemovalWithAConditionIsRefused() throws Exception {
+    AdminClient client = start(null, api);
+    client.join(GENESIS);
+    assertThat(
+            client.send(client.request(CHANNELS + "/bft10").header("If-Match", "\"1\"").DELETE()))
+        .startsWith("400")
+        .contains("If-Match");
+    assertThat(joined).containsExactly(GENESIS);
+  }
+
+  @Test
   void badRequestsChangeNothing() throws Exception {
     AdminClient client = start(null, api);
     assertThat(client.join(ByteString.copyFromUtf8("text")))

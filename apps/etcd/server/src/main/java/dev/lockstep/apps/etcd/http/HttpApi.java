@@ -1,5 +1,6 @@
 package dev.lockstep.apps.etcd.http;
 
+import dev.lockstep.network.HttpRefusal;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.vertx.core.Vertx;
@@ -87,7 +88,14 @@ public final class HttpApi implements AutoCloseable {
       return;
     }
     ServerMethodDefinition<?, ?> method = methods.get(request.path());
-    if (method == null) {
+    HttpRefusal refusal =
+        HttpRefusal.of(request.method().name(), request.headers()::getAll, method != null)
+            .orElse(null);
+    if (refusal != null) {
+      request.response().putHeader("Connection", "close");
+      send(request, refusal.status(), TEXT, refusal.detail() + "\n");
+      request.connection().close();
+    } else if (method == null) {
       probe(request);
     } else if (!request.method().equals(HttpMethod.POST)) {
       refuseMethod(request, "POST");
