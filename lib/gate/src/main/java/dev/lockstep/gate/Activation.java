@@ -2,11 +2,14 @@ package dev.lockstep.gate;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.objectweb.asm.tree.AbstractInsnNode;
 
 /** A method in one {@link Context}, with all that its calls have passed and got so far. */
 @NullMarked
@@ -26,6 +29,15 @@ final class Activation {
   /** What decides whether the method is called. */
   Set<Source> guard = Set.of();
 
+  /** The instructions whose linkage has been checked. */
+  final Set<AbstractInsnNode> linked = new HashSet<>();
+
+  /** Its loops over elements in an open order. */
+  final Map<Loop, Set<Turn>> loops = new LinkedHashMap<>();
+
+  /** The turns in which the method is called. */
+  Set<Turn> turns = Set.of();
+
   /** What decides whether it throws. */
   Set<Source> raises = Set.of();
 
@@ -38,10 +50,11 @@ final class Activation {
   }
 
   /** Takes the operands of another call, and returns whether anything has grown. */
-  boolean take(List<Flow> passed, Set<Source> decidedBy) {
+  boolean take(List<Flow> passed, Set<Source> decidedBy, Set<Turn> during) {
     Set<Source> before = guard;
     guard = Flow.union(guard, decidedBy);
-    boolean hasGrown = guard != before;
+    boolean hasGrown = guard != before || !turns.containsAll(during);
+    turns = Flow.union(turns, during);
     for (int i = 0; i < passed.size(); i++) {
       if (i == operands.size()) {
         operands.add(Flow.NONE);

@@ -16,19 +16,13 @@ final class Analysis {
   /** Deeper calls wait in the queue, so that the stack stays small. */
   private static final int MOST_DEPTH = 40;
 
-  private static final Set<String> LINKAGE_HANDLERS =
-      Set.of(
-          "java/lang/Throwable",
-          "java/lang/Error",
-          "java/lang/LinkageError",
-          "java/lang/NoClassDefFoundError",
-          "java/lang/NoSuchMethodError");
-
   private record Key(Code code, Context context) {}
 
   final Classes classes;
   final Heap heap;
   final Dispatch dispatch;
+  final Linkage linkage;
+  final Turns turns = new Turns(this);
 
   /** All hazards that the code contains, and those that reach stored data or a reply. */
   final Set<Source> found = new LinkedHashSet<>();
@@ -38,7 +32,7 @@ final class Analysis {
   private final Map<Key, Activation> activations = new HashMap<>();
   private final Set<Activation> stale = new LinkedHashSet<>();
   private final Set<String> initialized = new HashSet<>();
-  final Budget budget = new Budget();
+  final Budget budget;
   private final boolean isCoarse;
   private int depth;
 
@@ -49,8 +43,15 @@ final class Analysis {
   Analysis(Classes classes, String service, boolean isCoarse) {
     this.isCoarse = isCoarse;
     this.classes = classes;
+    budget = new Budget(isCoarse);
     heap = new Heap(classes, service, budget, stale::add);
     dispatch = new Dispatch(this);
+    linkage = new Linkage(this);
+  }
+
+  /** The method must be interpreted again. */
+  void repeat(Activation activation) {
+    stale.add(activation);
   }
 
   void finish() {
@@ -60,7 +61,8 @@ final class Analysis {
   }
 
   /** Calls a method, and returns what is known of that call so far. */
-  Activation activate(Code code, Context given, List<Flow> operands, Set<Source> guard) {
+  Activation activate(
+      Code code, Context given, List<Flow> operands, Set<Source> guard, Set<Turn> during) {
     Context context =
         (isCoarse && code.isOwn ? Context.root(given.phase(), code.site()) : given)
             .judgedIf(given.isJudged() || code.isJudged());
@@ -70,7 +72,7 @@ final class Analysis {
       activations.put(new Key(code, context), callee);
       stale.add(callee);
     }
-    if (callee.take(operands, guard)) {
+    if (callee.take(operands, guard, code.isOwn ? during : Set.of())) {
       stale.add(callee);
     }
     if (stale.contains(callee) && !callee.isRunning && depth < MOST_DEPTH) {
@@ -150,26 +152,13 @@ final class Analysis {
     step.activation().raises = Flow.union(step.activation().raises, sources);
   }
 
-  /** The step uses this class, so it must be there, and its static fields get their values. */
-  void use(Step step, String type) {
-    classes.missingOf(type).ifPresent(name -> lack(step, "the class " + name.replace('/', '.')));
-    initialize(type, step.site());
-  }
-
+  /** The class is used, so its static fields get their values. */
   void initialize(String type, Site site) {
     for (String each : classes.supertypes(type)) {
       Code code = initialized.add(each) ? classes.code(each, "<clinit>", "()V") : null;
       if (code != null) {
-        activate(code, Context.root(Context.Phase.SETUP, site), List.of(), Set.of());
+        activate(code, Context.root(Context.Phase.SETUP, site), List.of(), Set.of(), Set.of());
       }
-    }
-  }
-
-  /** The step needs something that the class path lacks. */
-  void lack(Step step, String what) {
-    if (step.code().handlersOf(step.instruction()).stream()
-        .noneMatch(each -> LINKAGE_HANDLERS.contains(each.type))) {
-      reaching.addAll(hazard(step, Hazard.MISSING, what));
     }
   }
 }

@@ -90,7 +90,12 @@ final class Branches {
     return reached;
   }
 
-  private List<Integer> successors(int index) {
+  boolean canReturn(int index) {
+    return beforeReturn[index] != null;
+  }
+
+  /** The instructions that can follow this one if it does not throw. */
+  List<Integer> successors(int index) {
     AbstractInsnNode at = code.get(index);
     List<AbstractInsnNode> next = new ArrayList<>();
     if (at instanceof TableSwitchInsnNode table) {

@@ -12,9 +12,16 @@ final class Budget {
     }
   }
 
-  private static final long STEPS = 5_000_000;
+  private static final long FINE_STEPS = 5_000_000;
 
-  private long left = STEPS;
+  /** A service that needs more is refused, so the last attempt gets more than the first. */
+  private static final long COARSE_STEPS = 25_000_000;
+
+  private long left;
+
+  Budget(boolean isCoarse) {
+    left = isCoarse ? COARSE_STEPS : FINE_STEPS;
+  }
 
   /** An instruction, or an object that it looks at, is one step. */
   void spend(int steps) {

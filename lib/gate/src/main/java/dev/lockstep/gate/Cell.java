@@ -1,5 +1,6 @@
 package dev.lockstep.gate;
 
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -12,6 +13,9 @@ final class Cell {
 
   /** These must be interpreted again when the value grows. */
   final Set<Activation> readers = new LinkedHashSet<>();
+
+  /** The turns that change it, and which its object outlasts. */
+  final Set<Turn> changedIn = new HashSet<>();
 
   /** A place at which a call changes it. */
   @Nullable Step change;

@@ -26,7 +26,7 @@ import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldNode;
 import org.objectweb.asm.tree.MethodNode;
 
-/** The classes that a service's loader reaches. None of them is loaded, except those of the JDK. */
+/** The classes that a service's loader reaches. None of them is initialized. */
 @NullMarked
 final class Classes {
   static final String OBJECT = "java/lang/Object";
@@ -100,7 +100,7 @@ final class Classes {
                     .noneMatch(each -> each.startsWith("com/google/protobuf/")));
   }
 
-  private @Nullable Class<?> jdkClass(String type) {
+  @Nullable Class<?> jdkClass(String type) {
     return ofJdk.computeIfAbsent(type, Classes::loadFromJdk).orElse(null);
   }
 
@@ -166,10 +166,29 @@ final class Classes {
     return supertypes(type).stream().filter(each -> !isJdk(each) && node(each) == null).findFirst();
   }
 
-  /** Whether a class that is read has no such method, as another version of a library may not. */
-  boolean lacks(String type, String name, String descriptor) {
-    return isRead(type)
-        && supertypes(type).stream().noneMatch(each -> declares(each, name, descriptor));
+  /** Why the JVM does not load or verify a class that is there, as a remark in parentheses. */
+  Optional<String> refusalOf(String type) {
+    try {
+      if (!isJdk(type)) {
+        // Reflection links the class, and runs none of its code.
+        Class.forName(type.replace('/', '.'), false, loader).getFields();
+      }
+      return Optional.empty();
+    } catch (ClassNotFoundException | LinkageError e) {
+      return Optional.of(" (" + e.toString().lines().findFirst().orElseThrow() + ")");
+    }
+  }
+
+  /** False for a class that the JDK keeps to itself. */
+  boolean isExported(String type) {
+    Class<?> loaded = jdkClass(type);
+    return loaded == null
+        || loaded.getModule().isExported(loaded.getPackageName(), loader.getUnnamedModule());
+  }
+
+  boolean isConcrete(String type) {
+    ClassNode node = node(type);
+    return node != null && (node.access & Opcodes.ACC_ABSTRACT) == 0;
   }
 
   boolean declares(String type, String name, String descriptor) {

@@ -1,6 +1,7 @@
 package dev.lockstep.gate;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.Opcodes;
@@ -22,6 +23,7 @@ final class Code {
   final boolean isOwn;
 
   private @Nullable Branches branches;
+  private @Nullable List<Loop> loops;
 
   Code(ClassNode owner, MethodNode method, boolean isOwn) {
     this.owner = owner;
@@ -39,6 +41,25 @@ final class Code {
       branches = new Branches(method.instructions);
     }
     return branches;
+  }
+
+  /** The innermost loop around an instruction. */
+  @Nullable Loop loopAround(AbstractInsnNode instruction) {
+    if (loops == null) {
+      loops = Loop.of(this);
+    }
+    int at = indexOf(instruction);
+    return loops.stream().filter(each -> each.body.get(at)).findFirst().orElse(null);
+  }
+
+  /** The instructions that can follow this one, with its catch blocks. */
+  List<Integer> successors(int index) {
+    return Stream.concat(
+            branches().successors(index).stream(),
+            handlersOf(method.instructions.get(index)).stream()
+                .map(each -> indexOf(each.handler))
+                .filter(handler -> handler > index))
+        .toList();
   }
 
   int indexOf(AbstractInsnNode instruction) {
@@ -93,6 +114,15 @@ final class Code {
       }
     }
     return false;
+  }
+
+  /** The real instruction before one that does not begin the method. */
+  static AbstractInsnNode before(AbstractInsnNode instruction) {
+    AbstractInsnNode previous = instruction.getPrevious();
+    while (previous.getOpcode() < 0 && previous.getPrevious() != null) {
+      previous = previous.getPrevious();
+    }
+    return previous;
   }
 
   /** The next real instruction after one that does not end the method. */

@@ -45,12 +45,20 @@ final class Dispatch {
   }
 
   Flow virtual(Step step, Call call) {
+    if (JdkTables.setsLocale(call)) {
+      return call.receiver()
+          .keeping(each -> each.hazard() != Hazard.LOCALE)
+          .after(call.arguments().get(0));
+    }
     Map<String, Set<Thing>> byImplementor = new LinkedHashMap<>();
     Flow result = Flow.NONE;
     for (Thing thing : call.receiver().things()) {
       if (thing.lambda != null && thing.lambda.name.equals(call.name())) {
         result = result.or(lambda(step, thing, thing.lambda, call.arguments()));
       } else if (classes.isRead(thing.type) && classes.isSubtype(thing.type, call.owner())) {
+        if (!thing.isGiven && thing.lambda == null && classes.isConcrete(thing.type)) {
+          analysis.linkage.checkImplemented(step, thing.type, call);
+        }
         for (String type : thing.isGiven ? classes.withSubtypes(thing.type) : List.of(thing.type)) {
           byImplementor
               .computeIfAbsent(
@@ -79,7 +87,8 @@ final class Dispatch {
   private Flow run(Step step, Call call) {
     Code code = classes.code(call.owner(), call.name(), call.descriptor());
     if (code != null) {
-      Activation callee = analysis.activate(code, step.callee(), call.operands(), step.guard());
+      Activation callee =
+          analysis.activate(code, step.callee(), call.operands(), step.guard(), step.turns());
       callee.callers.add(step.activation());
       analysis.raise(step, callee.raises);
       return callee.result;
@@ -186,7 +195,7 @@ final class Dispatch {
     for (int i = 0; i < types.size(); i++) {
       operands.set(i, heap.cast(operands.get(i), types.get(i)));
     }
-    analysis.use(step, target.getOwner());
+    analysis.initialize(target.getOwner(), step.site());
     Call call = new Call(target.getOwner(), target.getName(), target.getDesc(), isStatic, operands);
     boolean isVirtual =
         target.getTag() == Opcodes.H_INVOKEVIRTUAL || target.getTag() == Opcodes.H_INVOKEINTERFACE;

@@ -156,7 +156,7 @@ final class Entries {
       operands.add(heap.given(each, phase == Context.Phase.SETUP));
     }
     Activation entry =
-        analysis.activate(code, Context.root(phase, code.site()), operands, Set.of());
+        analysis.activate(code, Context.root(phase, code.site()), operands, Set.of(), Set.of());
     if (phase != Context.Phase.SETUP) {
       called.add(entry);
     }

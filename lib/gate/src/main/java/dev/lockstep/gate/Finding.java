@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param text names the file, the line, the cause and the replacement
  * @param reachesData whether stored data or a reply can depend on it
- * @param isMissingCode whether a class or a method is missing, which may be so on one machine only
+ * @param isMissingCode whether this JVM cannot link the code, which may be so on one machine only
  */
 @NullMarked
 public record Finding(String text, boolean reachesData, boolean isMissingCode) {}

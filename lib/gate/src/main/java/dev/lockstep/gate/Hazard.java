@@ -11,6 +11,10 @@ enum Hazard {
       "use random() or randomUuid(), or MessageContext.random()"),
   HASH_ORDER(
       "depends on the order of a hash table", "use a TreeMap, TreeSet or LinkedHashMap, or sort"),
+  CHOSEN("gives its elements in no fixed order, and only some of them are used", "sort them first"),
+  CARRIED(
+      "passes a value from one element to the next, and their order is not fixed",
+      "loop over a TreeMap, a TreeSet or a sorted list"),
   MEMBER_ORDER("gives its elements in no fixed order", "sort them"),
   PARALLEL("runs on other threads", "use a sequential stream"),
   IDENTITY(
@@ -32,6 +36,9 @@ enum Hazard {
   /** Marks a path within the service's own folder, whose files it may use as a cache. */
   OWN_FOLDER("", ""),
   MISSING("is not on the class path", "deploy the service with all its libraries"),
+  UNLINKED(
+      "cannot be linked on Java " + Runtime.version().feature() + " with this class path",
+      "compile with --release for that Java, and against the libraries that are deployed"),
   DEFAULT_METHOD(
       "is a default method, which a client runs by itself", "remove its body from the interface"),
   UNREAD("was not checked completely", "compare the code with the rules on determinism yourself");
@@ -54,7 +61,7 @@ enum Hazard {
    * order, and words in ASCII are the same in any charset.
    */
   boolean decidesBranches() {
-    return !isOrder() && this != CHARSET;
+    return !isOrder() && this != CHOSEN && this != CHARSET;
   }
 
   /** Whether the author should hear of it even if it reaches no data. */

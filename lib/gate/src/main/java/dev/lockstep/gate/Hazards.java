@@ -36,7 +36,7 @@ final class Hazards {
               Hazard.RANDOM,
               "java/lang/(Math|StrictMath)\\.random",
               "java/util/(Splittable)?Random\\.<init>\\(\\)",
-              "java/util/UUID\\.randomUUID",
+              "java/util/UUID\\.(randomUUID|ofEpochMillis)",
               "java/util/concurrent/ThreadLocalRandom\\.current",
               "java/util/random/RandomGenerator(Factory)?[^.]*\\.(of|getDefault)\\(",
               "java/util/Collections\\.shuffle\\(Ljava/util/List;\\)",
@@ -54,9 +54,12 @@ final class Hazards {
               Hazard.LOCALE,
               "java/util/Locale\\.getDefault",
               "java/lang/String\\.to(Lower|Upper)Case\\(\\)",
-              "java/text/(NumberFormat|DecimalFormatSymbols|Collator|BreakIterator)\\.get\\w*Instance"
+              "java/time/format/(DateTimeFormatter\\.ofLocalized|DecimalStyle\\.ofDefaultLocale)",
+              "java/text/(NumberFormat|DateFormatSymbols|DecimalFormatSymbols|Collator|BreakIterator)\\.get\\w*Instance"
                   + WITHOUT_LOCALE,
-              "java/text/(DecimalFormat|DecimalFormatSymbols)\\.<init>" + WITHOUT_LOCALE,
+              "java/text/ListFormat\\.getInstance\\(\\)",
+              "java/text/(DecimalFormat|DecimalFormatSymbols|DateFormatSymbols|MessageFormat)\\.<init>"
+                  + WITHOUT_LOCALE,
               "java/text/MessageFormat\\.format\\(Ljava/lang/String",
               "java/util/(Currency|Locale|TimeZone)\\.get(Symbol|Display\\w*)" + WITHOUT_LOCALE,
               "java/util/ResourceBundle\\.getBundle" + WITHOUT_LOCALE),
@@ -77,6 +80,7 @@ final class Hazards {
               "java/nio/charset/Charset\\.defaultCharset",
               "java/lang/String\\.<init>\\(\\[B(II)?\\)",
               "java/io/(InputStreamReader|OutputStreamWriter)\\.<init>\\([^;]*;\\)",
+              "java/net/URL(En|De)coder\\.\\w+\\(Ljava/lang/String;\\)",
               "java/io/ByteArrayOutputStream\\.toString\\(\\)"),
           new Rule(
               Hazard.CHARSET,
@@ -85,7 +89,7 @@ final class Hazards {
           rule(Hazard.MATH, "java/lang/Math\\.(a?sin|a?cos|a?tan|exp|log|cbrt|hypot)"),
           new Rule(
               Hazard.MATH,
-              Pattern.compile("java/lang/Math\\.pow"),
+              Pattern.compile("java/lang/Math\\.pow\\("),
               call -> call.arguments().stream().anyMatch(each -> each.constant() != Flow.WHOLE)),
           rule(Hazard.IDENTITY, "java/lang/System\\.identityHashCode"),
           rule(Hazard.MEMBER_ORDER, "java/lang/Class\\.get(Declared)?(Methods|Constructors)"),
@@ -112,13 +116,16 @@ final class Hazards {
               "java/net/http/HttpClient\\.send",
               "(java/sql/(DriverManager|Connection|\\w*Statement)|javax/sql/DataSource)\\.",
               "java/util/prefs/",
+              "java/(lang/IO\\.readln|io/Console\\.read)",
               "java/lang/(ProcessBuilder\\.start|Runtime\\.exec|System\\.exit)"),
           rule(
               Hazard.THREAD,
               "java/lang/Thread(\\$Builder[^.]*)?\\.(<init>|start|unstarted|sleep)",
               "java/util/Timer\\.schedule",
+              "java/util/stream/Gatherers\\.mapConcurrent",
+              "java/util/concurrent/StructuredTaskScope[^.]*\\.fork",
               "java/util/concurrent/TimeUnit\\.sleep",
-              "java/util/concurrent/\\w*(Executor|ExecutorService|ForkJoinPool)\\.(execute|submit|invoke|schedule)",
+              "java/util/concurrent/\\w*(Executor|ExecutorService|ForkJoinPool)\\.(execute|submit|invoke|schedule|lazySubmit|externalSubmit)",
               "java/util/concurrent/CompletableFuture\\.(\\w+Async|\\w+Timeout)"));
 
   /** The rules whose patterns match, by method. */

@@ -69,9 +69,12 @@ final class Heap {
 
   /** The object that this step makes. */
   Thing make(Step step, String type) {
-    return made.computeIfAbsent(
-        new Birth(step.instruction(), step.context(), type),
-        any -> new Thing(type, false, step.phase() == Context.Phase.SETUP));
+    Thing thing =
+        made.computeIfAbsent(
+            new Birth(step.instruction(), step.context(), type),
+            any -> new Thing(type, false, step.phase() == Context.Phase.SETUP));
+    thing.madeIn = Flow.union(thing.madeIn, step.turns());
+    return thing;
   }
 
   /** A value from outside. It is an input, unless the service gets it during its setup. */
@@ -178,6 +181,11 @@ final class Heap {
       cell.changeByData = cell.changeByData == null && isByData ? step : cell.changeByData;
       // A library also stores constants, to fill its caches.
       cell.change = cell.change == null && (isByData || step.code().isOwn) ? step : cell.change;
+    }
+    for (Turn each : change == Change.NONE || cell.isJudged ? Set.<Turn>of() : step.turns()) {
+      if (!thing.madeIn.contains(each) && cell.changedIn.add(each)) {
+        cell.readers.forEach(onStale);
+      }
     }
     if (add(cell, cell.isJudged ? stored.keeping(any -> false) : stored)
         && cell.readers.isEmpty()) {

@@ -44,6 +44,12 @@ final class JdkCalls {
               analysis.dispatch.objects.hashOrder(step, call.receiver().things(), call.shown()));
     }
     Flow passed = passed(step, call);
+    Flow visited = Turns.within(call.receiver(), held);
+    if (JdkTables.fetches(call) && analysis.turns.fetch(step, visited)) {
+      passed = Turns.asCursor(step, passed);
+    } else {
+      held = held.after(byPosition(step, call, visited));
+    }
     Set<Source> hazard = hazard(step, call, held.after(passed));
     passed = passed.after(hazard);
     if (!call.isStatic()
@@ -64,7 +70,9 @@ final class JdkCalls {
       // Which element is asked about may still depend on the order.
       all = all.inAnyOrder().after(Flow.of(call.operands()).sources());
     }
-    Flow results = applyFunctions(step.causedBy(all.inAnyOrder().sources()), call, all);
+    Flow results =
+        applyFunctions(
+            Turns.forEach(step, visited).causedBy(all.inAnyOrder().sources()), call, all);
     change(step, call, passed.or(results), held, isOrderFree);
     if (call.isConstructor()) {
       for (Thing each : call.receiver().things()) {
@@ -76,6 +84,17 @@ final class JdkCalls {
     }
     return result(step, call, JdkTables.maps(call) ? results.after(all) : all.or(results), results)
         .after(hazard);
+  }
+
+  /** The hazards of a result that depends on how far the elements have been visited. */
+  private static Set<Source> byPosition(Step step, Call call, Flow held) {
+    // An iterator that wraps another one passes all its elements on.
+    boolean chooses = JdkTables.takesSome(call) && !step.code().method.name.equals("next");
+    return Flow.union(
+        chooses ? Turns.someOf(step, held) : Set.of(),
+        JdkTables.tellsProgress(call)
+            ? Turns.inCell(step, call.receiver(), Thing.CONTENTS, call.shown())
+            : Set.of());
   }
 
   private Set<Source> hazard(Step step, Call call, Flow used) {
@@ -260,6 +279,7 @@ final class JdkCalls {
   /** Gives a new object the traits and the contents with which this call makes it. */
   private void fill(Step step, Call call, Thing made, Flow contents) {
     made.maker = classes.isRead(made.type) || call.isConstructor() ? "" : call.name();
+    made.partOf = Flow.union(made.partOf, Turns.ordersAround(Flow.of(call.operands())));
     made.isUnordered |= JdkTables.makesHashTable(call);
     made.ignoresOrder |= made.isUnordered || JdkTables.makesSorted(call);
     heap.write(step, made, Thing.CONTENTS, contents, Heap.Change.NONE);

@@ -35,7 +35,7 @@ final class JdkTables {
   /** Methods that return their first operand, or a view of it. */
   private static final Pattern SAME =
       Pattern.compile(
-          "java/util/.*\\.(keySet|values|entrySet|subList|requireNonNull|unmodifiable\\w+|synchronized\\w+|newSetFromMap)"
+          "java/util/.*\\.(keySet|values|entrySet|sequenced\\w+|subList|requireNonNull|unmodifiable\\w+|synchronized\\w+|newSetFromMap)"
               + "|java/util/Map\\$Entry\\.get(Key|Value)");
 
   /** Methods whose outcome is the same for each order of the elements. */
@@ -69,7 +69,41 @@ final class JdkTables {
   private static final Pattern MAPS =
       Pattern.compile("map(To\\w+)?|flatMap\\w*|then(Apply|Compose)\\w*");
 
+  /** Methods with which a loop takes its next element. */
+  private static final Pattern FETCHES =
+      Pattern.compile(
+          "java/util/(\\w*(Iterator|Enumeration)[$\\w]*\\.(next\\w*|previous)|\\w*List\\.get"
+              + "|\\w*(List|Queue|Deque|Stack)\\.(poll\\w*|pop|remove(First|Last)))");
+
+  /** Methods that take elements by their position. */
+  private static final Pattern TAKES_SOME =
+      Pattern.compile("java/util/(Iterator\\.next|stream/\\w+\\.(limit|skip|takeWhile|dropWhile))");
+
+  /** Methods whose result shows what was done to an object as a whole, and not to one key. */
+  private static final Pattern PROGRESS =
+      Pattern.compile(
+          "java/util/concurrent/atomic/(?!\\w*Array).*"
+              + "|java/(util/.*|lang/StringBu\\w+)\\.(size|length|isEmpty|pop"
+              + "|(next|peek|poll|first|last)\\w*|(get|remove)(First|Last))");
+
   private JdkTables() {}
+
+  static boolean fetches(Call call) {
+    return is(FETCHES, call);
+  }
+
+  static boolean takesSome(Call call) {
+    return is(TAKES_SOME, call);
+  }
+
+  static boolean tellsProgress(Call call) {
+    return is(PROGRESS, call);
+  }
+
+  static boolean setsLocale(Call call) {
+    return call.owner().equals("java/time/format/DateTimeFormatter")
+        && call.name().matches("withLocale|localizedBy");
+  }
 
   private static boolean is(Pattern methods, Call call) {
     return methods.matcher(call.owner() + "." + call.name()).matches();

@@ -51,7 +51,9 @@ final class LockstepCalls {
       analysis.reach(step, results); // who may read
     }
     Flow result = heap.given(step, call.returned()).after(used);
-    if (call.name().equals("revertedBy")) {
+    if (call.name().equals("randomUuid")) {
+      result = result.after(Turns.inPlace(step, call.shown()));
+    } else if (call.name().equals("revertedBy")) {
       return call.receiver();
     }
     return (Heap.isErased(call.returned()) ? result.or(results) : result.after(results))

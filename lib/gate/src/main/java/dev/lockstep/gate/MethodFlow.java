@@ -48,6 +48,9 @@ final class MethodFlow extends Interpreter<Flow> {
   /** The object that the latest constructor has made. */
   private Flow constructed = Flow.NONE;
 
+  /** The variables and the stack of the instruction that is being interpreted. */
+  private Frame<Flow> frame = new Frame<>(0, 0);
+
   MethodFlow(Analysis analysis, Activation activation) {
     super(Opcodes.ASM9);
     this.analysis = analysis;
@@ -67,6 +70,10 @@ final class MethodFlow extends Interpreter<Flow> {
 
     @Override
     public void execute(AbstractInsnNode at, Interpreter<Flow> flow) throws AnalyzerException {
+      frame = this;
+      if (activation.linked.add(at)) {
+        analysis.linkage.check(new Step(activation, at));
+      }
       super.execute(at, flow);
       int top = getStackSize() - 1;
       analysis.budget.spend(1 + (top < 0 ? 0 : getStack(top).things().size()));
@@ -118,7 +125,7 @@ final class MethodFlow extends Interpreter<Flow> {
   }
 
   @Override
-  public Flow newExceptionValue(TryCatchBlockNode block, Frame<Flow> frame, Type type) {
+  public Flow newExceptionValue(TryCatchBlockNode block, Frame<Flow> handler, Type type) {
     return heap.given(type, true);
   }
 
@@ -143,7 +150,7 @@ final class MethodFlow extends Interpreter<Flow> {
     if (at instanceof FieldInsnNode field) {
       value = readStatic(step, field);
     } else if (at instanceof TypeInsnNode made) {
-      analysis.use(step, made.desc);
+      analysis.initialize(made.desc, step.site());
       value = Flow.of(heap.make(step, made.desc)).withOrigin(made);
     } else if (at instanceof LdcInsnNode constant) {
       value =
@@ -157,15 +164,26 @@ final class MethodFlow extends Interpreter<Flow> {
 
   private Flow readStatic(Step step, FieldInsnNode field) {
     String owner = analysis.classes.ownerOfField(field.owner, field.name);
-    analysis.use(step, owner);
+    analysis.initialize(owner, step.site());
     if (analysis.classes.isRead(owner)) {
-      return heap.read(step, heap.statics, cellOf(field)).withOrigin(field.name);
+      return heap.read(step, heap.statics, cellOf(field))
+          .after(carriedIn(step, Flow.of(heap.statics), field))
+          .withOrigin(field.name);
     }
     analysis.dispatch.objects.sortsJsonMaps |= field.name.equals("ORDER_MAP_ENTRIES_BY_KEYS");
     Flow value = heap.given(Type.getType(field.desc), true);
     return owner.equals("java/lang/System") && field.name.equals("in")
         ? value.after(analysis.hazard(step, Hazard.IO, "System.in"))
         : value;
+  }
+
+  private Set<Source> carriedIn(Step step, Flow owner, FieldInsnNode field) {
+    return Turns.inCell(step, owner, cellOf(field), placeOf(field.name));
+  }
+
+  /** How a message names a field, or an array's element. */
+  private static String placeOf(Object origin) {
+    return origin == ELEMENT ? "an array" : "the field " + origin;
   }
 
   private String cellOf(FieldInsnNode field) {
@@ -183,10 +201,21 @@ final class MethodFlow extends Interpreter<Flow> {
             || opcode == Opcodes.DLOAD
             || opcode == Opcodes.LSTORE
             || opcode == Opcodes.DSTORE;
-    return value
-        .after(new Step(activation, at).control())
-        .withSize(isWide ? 2 : 1)
-        .withOrigin(opcode <= Opcodes.ALOAD ? variable.var : null);
+    Step step = new Step(activation, at);
+    Flow copy = value.after(step.control());
+    Set<Source> carried = Turns.inVariable(step, variable.var);
+    if (opcode <= Opcodes.ALOAD) {
+      copy = copy.after(carried);
+    } else if (isAfterConstant(at) && value.origin() == null) {
+      // A flag, as in "any = any || matches", ends the same in any order.
+      copy = copy.keeping(each -> !carried.contains(each));
+    }
+    return copy.withSize(isWide ? 2 : 1).withOrigin(opcode <= Opcodes.ALOAD ? variable.var : null);
+  }
+
+  private static boolean isAfterConstant(AbstractInsnNode at) {
+    int opcode = Code.before(at).getOpcode();
+    return opcode >= Opcodes.ICONST_0 && opcode <= Opcodes.ICONST_5;
   }
 
   @Override
@@ -197,10 +226,12 @@ final class MethodFlow extends Interpreter<Flow> {
       case Opcodes.GETFIELD -> {
         FieldInsnNode field = (FieldInsnNode) at;
         result =
-            heap.read(step, value, cellOf(field), Type.getType(field.desc)).withOrigin(field.name);
+            heap.read(step, value, cellOf(field), Type.getType(field.desc))
+                .after(carriedIn(step, value, field))
+                .withOrigin(field.name);
       }
       case Opcodes.PUTSTATIC -> {
-        analysis.use(step, ((FieldInsnNode) at).owner);
+        analysis.initialize(((FieldInsnNode) at).owner, step.site());
         writeField(step, Flow.of(heap.statics), value);
       }
       case Opcodes.CHECKCAST ->
@@ -241,6 +272,9 @@ final class MethodFlow extends Interpreter<Flow> {
         || at instanceof TableSwitchInsnNode
         || at instanceof LookupSwitchInsnNode) {
       Set<Source> sources = condition.keeping(each -> each.hazard().decidesBranches()).sources();
+      if (Turns.testsForTheEnd(step)) {
+        sources = Turns.asCursor(step, Flow.NONE.after(sources)).sources();
+      }
       if (!sources.isEmpty()) {
         analysis.control(step, step.code().branches().decidedBy(step.code().indexOf(at)), sources);
       }
@@ -271,7 +305,7 @@ final class MethodFlow extends Interpreter<Flow> {
     int opcode = at.getOpcode();
     Flow result = one.derived().after(other);
     if (opcode >= Opcodes.IALOAD && opcode <= Opcodes.SALOAD) {
-      result = heap.contents(step, one).after(other).withOrigin(ELEMENT);
+      result = element(step, one, other).withOrigin(ELEMENT);
     } else if (opcode == Opcodes.PUTFIELD) {
       writeField(step, one, other);
     } else if (isSum(opcode)) {
@@ -283,6 +317,19 @@ final class MethodFlow extends Interpreter<Flow> {
         step, result, SIZES.binaryOperation(at, BasicValue.INT_VALUE, BasicValue.INT_VALUE));
   }
 
+  /** An element at a constant index serves as a variable, as lambdas need one. */
+  private Flow element(Step step, Flow array, Flow index) {
+    Flow element = heap.contents(step, array);
+    AbstractInsnNode at = step.instruction();
+    if (isAfterConstant(Code.before(at).getOpcode() == Opcodes.DUP2 ? Code.before(at) : at)) {
+      return element.after(Turns.inCell(step, array, Thing.CONTENTS, placeOf(ELEMENT)));
+    }
+    return element.after(
+        analysis.turns.fetch(step, Turns.within(array, element))
+            ? Turns.asCursor(step, index)
+            : index);
+  }
+
   private static boolean isSum(int opcode) {
     return switch (opcode) {
       case Opcodes.IADD, Opcodes.LADD, Opcodes.ISUB, Opcodes.LSUB -> true;
@@ -290,8 +337,8 @@ final class MethodFlow extends Interpreter<Flow> {
     };
   }
 
-  /** Adding elements to a variable gives the same in any order. */
-  private static Flow sum(AbstractInsnNode at, Flow result, List<Flow> operands) {
+  /** Adding elements to a variable gives the same in any order, once all are added. */
+  private Flow sum(AbstractInsnNode at, Flow result, List<Flow> operands) {
     AbstractInsnNode next = Code.after(at);
     while (next.getOpcode() >= Opcodes.DUP && next.getOpcode() <= Opcodes.DUP2_X2) {
       next = Code.after(next);
@@ -304,17 +351,32 @@ final class MethodFlow extends Interpreter<Flow> {
             : next instanceof VarInsnNode variable && opcode >= Opcodes.ISTORE
                 ? variable.var
                 : opcode >= Opcodes.IASTORE && opcode <= Opcodes.SASTORE ? ELEMENT : null;
-    return target != null && operands.stream().anyMatch(each -> target.equals(each.origin()))
-        ? result.inAnyOrder().withOrigin(target)
-        : result;
+    if (target == null || operands.stream().noneMatch(each -> target.equals(each.origin()))) {
+      return result;
+    }
+    Step step = new Step(activation, at);
+    Set<Source> carried =
+        target instanceof Integer variable
+            ? Turns.inVariable(step, variable)
+            : Turns.inPlace(step, placeOf(target));
+    Flow total = result.keeping(each -> !carried.contains(each));
+    for (Flow each : operands) {
+      if (!target.equals(each.origin())) {
+        total = total.after(each.sources());
+      } else if (target instanceof Integer variable) {
+        total = total.after(frame.getLocal(variable).sources());
+      }
+    }
+    return total.inAnyOrder().withOrigin(target);
   }
 
   @Override
   public Flow ternaryOperation(AbstractInsnNode at, Flow array, Flow index, Flow value) {
     Heap.Change change = value.origin() == ELEMENT ? Heap.Change.ADVANCES : Heap.Change.STORES;
+    Step step = new Step(activation, at);
+    Flow stored = value.after(Turns.asCursor(step, index).inAnyOrder());
     for (Thing each : array.things()) {
-      heap.write(
-          new Step(activation, at), each, Thing.CONTENTS, value.after(index.inAnyOrder()), change);
+      heap.write(step, each, Thing.CONTENTS, stored, change);
     }
     return Flow.NONE;
   }
@@ -342,10 +404,7 @@ final class MethodFlow extends Interpreter<Flow> {
   private Flow invoke(Step step, MethodInsnNode at, List<Flow> operands) {
     Call call =
         new Call(at.owner, at.name, at.desc, at.getOpcode() == Opcodes.INVOKESTATIC, operands);
-    analysis.use(step, at.owner);
-    if (analysis.classes.lacks(at.owner, at.name, at.desc)) {
-      analysis.lack(step, "the method " + call.shown());
-    }
+    analysis.initialize(at.owner, step.site());
     if (call.isConstructor()) {
       constructed = analysis.dispatch.construct(step, call).after(step.control());
       return Flow.NONE;

@@ -9,15 +9,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.Type;
 
 /**
  * Checks the bytecode that a service's methods can reach for clocks, randomness, hash order, the
- * machine's defaults, I/O, threads, state outside checkpoints and missing classes. It runs none of
- * that code. {@link Deterministic} accepts a place.
+ * machine's defaults, I/O, threads, state outside checkpoints and code that this JVM cannot link.
+ * It runs none of that code. {@link Deterministic} accepts a place.
  */
 @NullMarked
 public final class ServiceGate {
@@ -63,7 +62,7 @@ public final class ServiceGate {
         findings.stream().filter(each -> each.reachesData() && each.isMissingCode()).toList();
     if (!missing.isEmpty()) {
       return Optional.of(
-          "the service's class path is incomplete:"
+          "the service's code does not fit this Java or its class path:"
               + list(missing)
               + "\nA jar finds its libraries by the Class-Path in its manifest, usually in lib/ beside it");
     }
@@ -99,7 +98,6 @@ public final class ServiceGate {
     Classes classes = new Classes(service.getClassLoader(), name);
     Analysis analysis = new Analysis(classes, name, isCoarse);
     Entries entries = new Entries(analysis);
-    Source unread = null;
     try {
       if (classes.node(name) == null) {
         return analyze(service.getSuperclass(), isCoarse); // a generated proxy
@@ -109,18 +107,19 @@ public final class ServiceGate {
       if (analysis.budget.isSpent() && !isCoarse) {
         return analyze(service, true);
       }
-      // Code that the JVM runs must be able to start, such as that of a newer compiler.
       Throwable cause = e;
       while (cause.getCause() != null) {
         cause = cause.getCause();
       }
       String why = cause instanceof Budget.Spent ? cause.getMessage() : cause.toString();
-      unread =
-          new Source(Hazard.UNREAD, new Site(name, 0), "because of " + why + ", the service", null);
+      // What was not read may reach data, so the code starts only with the operator's consent.
+      analysis.reaching.add(
+          new Source(
+              Hazard.UNREAD, new Site(name, 0), "because of " + why + ", the service", null));
     }
     analysis.budget.lift();
     entries.collectResults();
-    return findingsOf(analysis, unread);
+    return findingsOf(analysis);
   }
 
   private static void interpret(Analysis analysis, Entries entries) {
@@ -133,21 +132,20 @@ public final class ServiceGate {
     } while (state.mark());
   }
 
-  private static List<Finding> findingsOf(Analysis analysis, @Nullable Source unread) {
+  private static List<Finding> findingsOf(Analysis analysis) {
     Map<List<Object>, Finding> byPlace = new LinkedHashMap<>();
     Comparator<Source> inOrder =
         Comparator.<Source, String>comparing(each -> each.site().file())
             .thenComparing(each -> each.site().line());
     analysis.reaching.stream()
         .filter(each -> each.hazard() != Hazard.OWN_FOLDER)
+        .filter(each -> !analysis.reaching.contains(each.order())) // one correction ends both
         .sorted(inOrder)
         .forEach(
             each -> byPlace.putIfAbsent(List.of(each.site(), each.hazard()), each.finding(true)));
-    Stream.concat(
-            analysis.found.stream()
-                .filter(each -> each.hazard().mattersAnywhere() && each.library() == null)
-                .sorted(inOrder),
-            Stream.ofNullable(unread))
+    analysis.found.stream()
+        .filter(each -> each.hazard().mattersAnywhere() && each.library() == null)
+        .sorted(inOrder)
         .forEach(
             each -> byPlace.putIfAbsent(List.of(each.site(), each.hazard()), each.finding(false)));
     return List.copyOf(byPlace.values());

@@ -1,5 +1,6 @@
 package dev.lockstep.gate;
 
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.objectweb.asm.tree.AbstractInsnNode;
@@ -10,12 +11,17 @@ import org.objectweb.asm.tree.InvokeDynamicInsnNode;
  *
  * @param context that of the activation, unless the instruction hands a function to Lockstep
  * @param cause further hazards on which it depends whether that function runs
+ * @param repeats the turns in which that function runs
  */
 @NullMarked
 record Step(
-    Activation activation, AbstractInsnNode instruction, Context context, Set<Source> cause) {
+    Activation activation,
+    AbstractInsnNode instruction,
+    Context context,
+    Set<Source> cause,
+    Set<Turn> repeats) {
   Step(Activation activation, AbstractInsnNode instruction) {
-    this(activation, instruction, activation.context, Set.of());
+    this(activation, instruction, activation.context, Set.of(), Set.of());
   }
 
   Code code() {
@@ -27,11 +33,26 @@ record Step(
   }
 
   Step in(Context other) {
-    return new Step(activation, instruction, other, cause);
+    return new Step(activation, instruction, other, cause, repeats);
   }
 
   Step causedBy(Set<Source> more) {
-    return new Step(activation, instruction, context, Flow.union(cause, more));
+    return new Step(activation, instruction, context, Flow.union(cause, more), repeats);
+  }
+
+  Step within(Set<Turn> more) {
+    return new Step(activation, instruction, context, cause, Flow.union(repeats, more));
+  }
+
+  /** All turns in which it runs. */
+  Set<Turn> turns() {
+    Set<Turn> all = Flow.union(activation.turns, repeats);
+    for (Map.Entry<Loop, Set<Turn>> each : activation.loops.entrySet()) {
+      if (each.getKey().body.get(code().indexOf(instruction))) {
+        all = Flow.union(all, each.getValue());
+      }
+    }
+    return all;
   }
 
   /** What decides within its method whether it runs. */

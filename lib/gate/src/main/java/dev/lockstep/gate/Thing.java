@@ -2,6 +2,7 @@ package dev.lockstep.gate;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.tree.InvokeDynamicInsnNode;
@@ -30,6 +31,12 @@ final class Thing {
   final boolean isFromSetup;
 
   final Map<String, Cell> cells = new LinkedHashMap<>();
+
+  /** The turns that each make such an object for themselves. */
+  Set<Turn> madeIn = Set.of();
+
+  /** The open orders in which it is part of one element. They do not concern its own contents. */
+  Set<Source> partOf = Set.of();
 
   /** What made it, if it is a lambda. Its cells are the captured values, by number. */
   @Nullable InvokeDynamicInsnNode lambda;
