@@ -16,6 +16,7 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Contact;
 import dev.lockstep.launch.AdminClient;
+import dev.lockstep.launch.GroupSurvey;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -121,7 +122,7 @@ public final class StatusCommand implements Callable<Integer> {
       all.put("mixed", new ReplicaVersions(rows).isMixed());
       all.put("healthy", healthy);
       all.put("degraded", degraded(rows));
-      HealthLines.spare(rows).ifPresent(spare -> all.put("spare", spare));
+      GroupSurvey.spareByOwnWord(rows).ifPresent(spare -> all.put("spare", spare));
       group.ifPresent(each -> all.set("group", each.json()));
       all.putArray("replicas").addAll(rows);
       Json.print(spec.commandLine().getOut(), all);
@@ -315,7 +316,8 @@ public final class StatusCommand implements Callable<Integer> {
     if (group.isPresent()) {
       group.get().lines(elsewhere).forEach(out::println);
     } else {
-      HealthLines.spare(rows).ifPresent(spare -> out.println(HealthLines.describeSpare(spare)));
+      GroupSurvey.spareByOwnWord(rows)
+          .ifPresent(spare -> out.println(HealthLines.describeSpare(spare)));
     }
     new ReplicaVersions(rows).lines().forEach(out::println);
     boolean hasManagers =

@@ -10,7 +10,10 @@ import dev.lockstep.protocol.view.View;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -34,10 +37,67 @@ public record GroupSurvey(View view, SortedMap<Integer, ObjectNode> statuses) {
 
   /** Whether enough other members see it vote. Nobody watches a learner, so its word is enough. */
   public boolean isConfirmed(int replica) {
-    long witnesses =
-        members().filter(id -> id != replica && ids(id, "available").contains(replica)).count();
     return statuses.containsKey(replica)
-        && (!view.contains(replica) || witnesses >= witnessesNeeded());
+        && (!view.contains(replica) || witnessesOf(replica) >= witnessesNeeded());
+  }
+
+  /** Whether enough other members see it vote, even if it is silent itself. */
+  public boolean isSeenVoting(int replica) {
+    return witnessesOf(replica) >= Math.max(1, witnessesNeeded());
+  }
+
+  private long witnessesOf(int replica) {
+    return members().filter(id -> id != replica && ids(id, "available").contains(replica)).count();
+  }
+
+  /** Whether so many members say it that a correct one is among them. */
+  private boolean isBelieved(Predicate<JsonNode> saysIt) {
+    return members().map(this::status).filter(saysIt).count()
+        > (view.byzantine() ? view.faults() : 0);
+  }
+
+  /** Whether more members than may fail report one of these conditions. */
+  public boolean isShared(Set<String> codes) {
+    return members()
+            .filter(
+                id ->
+                    status(id).path("conditions").findValuesAsText("code").stream()
+                        .anyMatch(codes::contains))
+            .count()
+        > view.faults();
+  }
+
+  /** The leader of the latest regency of this view that enough members name. */
+  public OptionalInt leader() {
+    return members()
+        .map(this::status)
+        .filter(claim -> isBelieved(other -> follow(claim, other)))
+        .sorted(
+            Comparator.comparingLong((JsonNode each) -> each.path("regency").asLong()).reversed())
+        .mapToInt(each -> each.path("leader").asInt())
+        .findFirst();
+  }
+
+  /** Whether both run under one leader. */
+  private boolean follow(JsonNode one, JsonNode other) {
+    return Stream.of(one, other)
+            .allMatch(
+                each ->
+                    each.path("state").asText().equals("running")
+                        && each.path("view").asInt() == view.id())
+        && Stream.of("regency", "leader")
+            .allMatch(key -> one.path(key).asLong() == other.path(key).asLong());
+  }
+
+  /**
+   * The members to spare where no client can ask the group: the lowest figure among the replicas
+   * that count themselves. One that is cut off sees too little.
+   */
+  public static OptionalInt spareByOwnWord(List<ObjectNode> statuses) {
+    return statuses.stream()
+        .filter(each -> each.has("spare") && each.path("counts").asBoolean())
+        .mapToInt(each -> each.path("spare").asInt())
+        .min();
   }
 
   /** Whether it is ready and not degraded, by its own word, and that word is confirmed. */

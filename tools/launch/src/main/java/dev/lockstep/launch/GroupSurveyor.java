@@ -39,9 +39,14 @@ public final class GroupSurveyor implements AutoCloseable {
     }
   }
 
+  /** The newest view that the group has certified to this client. */
+  public View view() {
+    return proxy.view();
+  }
+
   /** Waits a few seconds for replicas that are silent. */
   public GroupSurvey survey() {
-    View view = proxy.view();
+    View view = view();
     Map<Integer, CompletableFuture<Optional<ObjectNode>>> answers = new TreeMap<>();
     view.everybody().forEach(each -> answers.put(each.replica(), status(each.replica(), view)));
     SortedMap<Integer, ObjectNode> statuses = new TreeMap<>();
@@ -49,7 +54,8 @@ public final class GroupSurveyor implements AutoCloseable {
     return new GroupSurvey(view, statuses);
   }
 
-  private CompletableFuture<Optional<ObjectNode>> status(int id, View view) {
+  /** One replica's own word. Empty if it is silent for a few seconds. */
+  public CompletableFuture<Optional<ObjectNode>> status(int id, View view) {
     return ask(id, StatusQuery.QUESTION)
         .handle(
             (answer, failure) -> {

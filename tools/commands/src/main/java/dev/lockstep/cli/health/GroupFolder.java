@@ -55,7 +55,7 @@ public final class GroupFolder {
   }
 
   /** Whether {@link #connect} finds a client. */
-  boolean hasClient() {
+  public boolean hasClient() {
     try {
       client();
       return true;

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
@@ -19,17 +18,6 @@ public final class HealthLines {
   private static final Set<String> DETAILED = Set.of("stopped", "transferring");
 
   private HealthLines() {}
-
-  /**
-   * The lowest figure among the replicas that count themselves. One that is cut off sees too
-   * little.
-   */
-  public static OptionalInt spare(List<ObjectNode> rows) {
-    return rows.stream()
-        .filter(row -> row.has("spare") && row.path("counts").asBoolean())
-        .mapToInt(row -> row.path("spare").asInt())
-        .min();
-  }
 
   public static List<String> of(List<ObjectNode> rows) {
     Map<String, List<String>> reporters = new LinkedHashMap<>();

@@ -27,6 +27,10 @@ public final class RemoteReplicas implements ReplicaSource, AutoCloseable {
     surveyor = new GroupSurveyor(client);
   }
 
+  public GroupSurveyor surveyor() {
+    return surveyor;
+  }
+
   public GroupSurvey survey() {
     return surveyor.survey();
   }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
     name = "console",
     description = {
       "Show a group's health on a web page.",
-      "The page is read-only and is served on loopback. It asks the admin endpoints of the replicas whose folders are in DIR."
+      "The page is read-only and is served on loopback. It asks the replicas as 'status' does."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,

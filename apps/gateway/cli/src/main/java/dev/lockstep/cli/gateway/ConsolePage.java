@@ -4,6 +4,8 @@ import dev.lockstep.apps.gateway.console.ConsoleServer;
 import dev.lockstep.apps.gateway.console.Monitor;
 import dev.lockstep.cli.ClientFolders;
 import dev.lockstep.cli.GroupExtension;
+import dev.lockstep.cli.health.GroupFolder;
+import dev.lockstep.cli.health.RemoteReplicas;
 import dev.lockstep.cli.web.GroupPage;
 import dev.lockstep.cli.web.LocalSecret;
 import dev.lockstep.cli.web.ServedGroup;
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class ConsolePage implements GroupPage {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
+  private final @Nullable RemoteReplicas remote;
   private final Monitor monitor;
   private final @Nullable ServiceProxy proxy;
   private final ConsoleServer server;
@@ -43,18 +46,35 @@ final class ConsolePage implements GroupPage {
     boolean hasPanel =
         parameters.containsKey(GroupExtension.LEDGER) && Files.isReadable(directory.firstClient());
     ClientDirectory client = hasPanel ? ClientFolders.open(folder) : null;
-    monitor = new Monitor(folder, admins, sites);
+    String service = client == null ? "" : GatewayRoutes.service(client, null);
+    remote = connect(new GroupFolder(folder));
+    try {
+      monitor = new Monitor(folder, remote == null ? null : remote.surveyor(), admins, sites);
+    } catch (IOException e) {
+      disconnect();
+      throw e;
+    }
     proxy = client == null ? null : ClientFolders.connect(client, CALL_TIMEOUT);
     try {
       List<Route> routes =
           proxy == null
               ? List.of()
               : GatewayRoutes.ofApplications(
-                  new ServedGroup(proxy, Optional.of(proxy), parameters, ""));
+                  new ServedGroup(proxy, Optional.of(proxy), parameters, service));
       server = new ConsoleServer(Access.loopback(port, LocalSecret.random()), monitor, routes);
     } catch (IOException e) {
       stopWatching();
       throw e;
+    }
+  }
+
+  /** Null if the folder has no client. */
+  private static @Nullable RemoteReplicas connect(GroupFolder folder) throws IOException {
+    try {
+      return folder.hasClient() ? folder.connect() : null;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the console was interrupted", e);
     }
   }
 
@@ -93,6 +113,13 @@ final class ConsolePage implements GroupPage {
     monitor.close();
     if (proxy != null) {
       proxy.close();
+    }
+    disconnect();
+  }
+
+  private void disconnect() {
+    if (remote != null) {
+      remote.close();
     }
   }
 }

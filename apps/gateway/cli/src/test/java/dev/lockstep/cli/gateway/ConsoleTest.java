@@ -18,9 +18,12 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Scanner;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -119,6 +122,24 @@ class ConsoleTest extends GroupTest {
                   "return performance.getEntriesByType('resource').every(each => each.name.startsWith(location.origin))"))
           .isEqualTo(true);
       screenshot("ledger");
+      field.sendKeys("x");
+      assertThat(text("checked")).isEmpty();
+
+      for (int i = 0; i < 10; i++) {
+        group.run("kv @g delete greeting" + i);
+      }
+      await("entries", "delete \"greeting9\"");
+      browser.findElement(By.id("older")).click();
+      await("entries", "put \"greeting\" = \"hello\"");
+      browser.findElement(By.id("index")).sendKeys("5", Keys.ENTER);
+      await("entry-5", "delete");
+      browser.findElement(By.cssSelector("#entry-5 button")).click();
+      await("checked", "Valid: entry 5");
+
+      browser.findElement(By.id("pause")).click();
+      await("summary", "Paused");
+      browser.findElement(By.id("pause")).click();
+      await("summary", "Healthy");
 
       String token = "Authorization: Bearer " + address.getFragment();
       assertThat(status(address, "GET /api/state", "Host: localhost", token)).contains("200");
@@ -135,7 +156,49 @@ class ConsoleTest extends GroupTest {
       assertThat(status(address, "POST /v1/ledger/entries", "Host: localhost", token))
           .contains("405");
     }
-    await("notice", "does not answer");
+    await("summary", "UnknownThe console does not answer. The last contact was at");
+    screenshot("unknown");
+    browser.executeScript("location.hash = 'another'");
+    Await.until("a new page", () -> text("entries").isEmpty() && text("checked").isEmpty());
+  }
+
+  @Test
+  @Tag("slow")
+  void aFolderWithOneReplicaShowsWhatStatusSays() throws Exception {
+    group.init("--ledger --parameter ledger.auditors=all");
+    for (int id = 1; id < 4; id++) {
+      group.moveToMachine(id, "m" + id);
+    }
+    // Each waits for a quorum, so they start together.
+    List<CompletableFuture<String>> starts =
+        Stream.of("@g", "@m1", "@m2", "@m3")
+            .map(
+                folder ->
+                    CompletableFuture.supplyAsync(
+                        () -> group.ok("up " + folder + " --service kv"),
+                        task -> new Thread(task).start()))
+            .toList();
+    starts.forEach(CompletableFuture::join);
+    try (ServingCommand console = console("")) {
+      browser.get(console.await("is at (\\S+)\n"));
+      await("healthy", "4 of 4");
+      group.ok("kv @g put pay 100");
+      await("entries", "put \"pay\" = \"100\"");
+
+      group.ok("down @g");
+      await("healthy", "3 of 4");
+      assertThat(group.run("status @g").out()).contains("3 of 4 replicas are healthy");
+      screenshot("one-replica");
+      group.ok("kv @g put pay 200");
+      await("entries", "put \"pay\" = \"200\"");
+      await("summary", "Serving, but degraded");
+      assertThat(text("events")).doesNotContain("quorum.");
+
+      group.ok("down @m3");
+      await("summary", "No quorum");
+      assertThat(text("warnings")).startsWith("Replica 0 does not answer");
+      screenshot("two-down");
+    }
   }
 
   private static String status(URI address, String line, String... headers) throws IOException {
@@ -161,18 +224,19 @@ class ConsoleTest extends GroupTest {
       Callable<Long> write = () -> store.put(new byte[1], new byte[1]);
       write.call();
       browser.get(console.await("is at (\\S+)\n"));
-      await("summary", "It can take 1 more fault");
+      await("summary", "1 more member may stop");
       await("leader", "0");
 
       long killed = System.nanoTime();
       cluster.kill(0);
+      await("summary", "The leader is down");
       write.call();
-      await("replica-0", "Down");
+      await("replica-0", "No answer");
       await("leader", "1");
       System.out.printf(
           "[measured] the page showed the successor after %d ms%n",
           (System.nanoTime() - killed) / 1_000_000);
-      await("summary", "It cannot take another fault");
+      await("summary", "No other member may stop");
       await("warnings", "lockstep up");
       await("events", "Replica 1 took over from replica 0");
 
@@ -185,7 +249,7 @@ class ConsoleTest extends GroupTest {
       screenshot("no-quorum");
       cluster.resume(3);
       Await.until("recovery", () -> write.call() > 0 && text("replica-0").contains("Healthy"));
-      await("summary", "It can take 1 more fault");
+      await("summary", "1 more member may stop");
 
       cluster.kill(2);
       cluster.startMisbehaving(2, "flood:1");

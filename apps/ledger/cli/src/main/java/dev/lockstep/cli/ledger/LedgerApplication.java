@@ -4,6 +4,7 @@ import dev.lockstep.cli.Application;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.web.ServedGroup;
 import dev.lockstep.http.Route;
+import dev.lockstep.services.kv.KeyValueService;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +39,7 @@ public final class LedgerApplication implements Application {
   @Override
   public List<Route> routes(ServedGroup group) {
     return group.parameters().containsKey(GroupExtension.LEDGER)
-        ? LedgerRoutes.of(group.proxy().orElseThrow())
+        ? LedgerRoutes.of(group.proxy().orElseThrow(), group.runs(KeyValueService.class))
         : List.of();
   }
 }

@@ -12,6 +12,7 @@ import dev.lockstep.http.Problem;
 import dev.lockstep.http.Request;
 import dev.lockstep.http.Response;
 import dev.lockstep.http.Route;
+import dev.lockstep.services.kv.KeyValueWrites;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -48,7 +49,9 @@ final class LedgerRoutes {
       @Field(
               value = "A command of at most 4 KiB, if the gateway's client is an auditor.",
               optional = true)
-          byte @Nullable [] command) {}
+          byte @Nullable [] command,
+      @Field(value = "That command for people, if it is a write of kv.", optional = true)
+          @Nullable String description) {}
 
   record Latest(
       @Field("The number of entries in the ledger.") long size,
@@ -63,14 +66,16 @@ final class LedgerRoutes {
 
   private final ServiceProxy proxy;
   private final LedgerClient ledger;
+  private final boolean isKeyValue;
 
-  private LedgerRoutes(ServiceProxy proxy) {
+  private LedgerRoutes(ServiceProxy proxy, boolean isKeyValue) {
+    this.isKeyValue = isKeyValue;
     this.proxy = proxy;
     ledger = new LedgerClient(proxy);
   }
 
-  static List<Route> of(ServiceProxy proxy) {
-    LedgerRoutes routes = new LedgerRoutes(proxy);
+  static List<Route> of(ServiceProxy proxy, boolean isKeyValue) {
+    LedgerRoutes routes = new LedgerRoutes(proxy, isKeyValue);
     String index = "The number of the entry, from 0.";
     return List.of(
         Route.post("/v1/ledger/entries", "append", "Record the hash of a document.")
@@ -89,6 +94,7 @@ final class LedgerRoutes {
                 "listEntries",
                 "The size of the ledger and its latest entries.")
             .query("limit", int.class, "How many, 0 to 100 (default: 10).")
+            .query("from", long.class, "The index of the first, and newest, entry to list.")
             .returns(Latest.class)
             .blocking(reading(routes::latest)),
         Route.get("/v1/ledger/entries/{index}", "getEntry", "Look up an entry.")
@@ -164,7 +170,8 @@ final class LedgerRoutes {
     long size = ledger.size();
     List<LedgerEntry> entries = new ArrayList<>();
     boolean isAuditor = true;
-    for (long index = size - 1; index >= Math.max(0, size - limit); index--) {
+    long newest = Math.min(size - 1, request.queryNumber("from", 0, Long.MAX_VALUE).orElse(size));
+    for (long index = newest; index > Math.max(-1, newest - limit); index--) {
       Entry entry = ledger.entry(index);
       byte[] command = isAuditor ? command(entry) : null;
       isAuditor &= command != null || !isShown(entry);
@@ -202,7 +209,7 @@ final class LedgerRoutes {
     }
   }
 
-  private static LedgerEntry described(long index, Entry entry, byte @Nullable [] command) {
+  private LedgerEntry described(long index, Entry entry, byte @Nullable [] command) {
     return new LedgerEntry(
         index,
         entry.kind().name().toLowerCase(Locale.ROOT),
@@ -210,6 +217,7 @@ final class LedgerRoutes {
         ClientNames.show(entry.context().client()),
         HexFormat.of().formatHex(entry.commandHash().array()),
         HexFormat.of().formatHex(entry.resultHash().array()),
-        command);
+        command,
+        isKeyValue && command != null ? KeyValueWrites.describe(command).orElse(null) : null);
   }
 }

@@ -47,6 +47,7 @@ public final class LedgerClient implements Invoker {
 
   private final ServiceProxy proxy;
   private final Invoker calls;
+  private final AnsweringMembers members;
   private final Sources replicas;
 
   /** For {@link #command}, which asks each replica once. Guarded by itself. */
@@ -82,6 +83,7 @@ public final class LedgerClient implements Invoker {
   public LedgerClient(ServiceProxy proxy, Invoker calls) {
     this.calls = calls;
     this.proxy = proxy;
+    members = new AnsweringMembers(proxy::askOne, System::nanoTime);
     replicas = new Sources(this::stores, FETCH_PATIENCE);
   }
 
@@ -94,9 +96,7 @@ public final class LedgerClient implements Invoker {
   }
 
   List<Store> stores() {
-    return proxy.view().members().stream()
-        .<Store>map(member -> new RemoteStore(member.replica(), proxy::askOne))
-        .toList();
+    return members.stores(proxy.view());
   }
 
   /**

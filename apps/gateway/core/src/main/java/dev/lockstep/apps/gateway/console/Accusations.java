@@ -1,10 +1,12 @@
 package dev.lockstep.apps.gateway.console;
 
+import dev.lockstep.protocol.view.View;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -32,15 +34,15 @@ final class Accusations {
 
   private final Map<Integer, SortedMap<Integer, String>> byAccused = new HashMap<>();
   private Map<Integer, Report> before = Map.of();
-  private final Map<Integer, Long> processes = new HashMap<>();
+  private final Map<Integer, String> starts = new HashMap<>();
 
   /** Returns, for each accused replica, what each accuser has received from it. */
   Map<Integer, SortedMap<Integer, String>> update(
       Set<Integer> replicas, Map<Integer, Report> reports) {
     reports.forEach(
         (id, report) -> {
-          Long process = processes.put(id, report.number("process"));
-          if (process != null && process != report.number("process")) {
+          String start = starts.put(id, report.text("started"));
+          if (start != null && !start.equals(report.text("started"))) {
             byAccused.remove(id);
           }
         });
@@ -51,6 +53,7 @@ final class Accusations {
             OFFENCES.forEach(
                 (event, words) -> {
                   if (accused != accuser
+                      && !earlier.metrics().isEmpty()
                       && report.metric(event + "/" + accused)
                           > earlier.metric(event + "/" + accused)) {
                     byAccused
@@ -62,5 +65,15 @@ final class Accusations {
         });
     before = reports;
     return byAccused;
+  }
+
+  /** The replicas that more than f members accuse. */
+  Set<Integer> convicted(View view) {
+    return byAccused.entrySet().stream()
+        .filter(
+            each ->
+                each.getValue().keySet().stream().filter(view::contains).count() > view.faults())
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
   }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ConsoleServer implements AutoCloseable {
   /** The read-only routes of applications for which the page has a panel. */
-  private static final Set<String> PANELS = Set.of("listEntries", "verifyReceipt");
+  private static final Set<String> PANELS = Set.of("listEntries", "getReceipt", "verifyReceipt");
 
   private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
   private static final List<String> FILES =

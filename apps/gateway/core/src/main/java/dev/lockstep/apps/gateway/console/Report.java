@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * What one replica says, cut to fixed lengths. None of it is checked.
  *
  * @param status its {@code /status}
- * @param metrics its {@code /metrics}, by name with labels
+ * @param metrics its {@code /metrics}, by name with labels; none if it answered on its client port
  * @param nanos when it arrived
  */
 @NullMarked
@@ -60,10 +60,6 @@ record Report(JsonNode status, Map<String, Double> metrics, long nanos) {
     return metrics.getOrDefault(name, 0.0);
   }
 
-  List<String> texts(String key) {
-    return items(key).limit(8).map(Report::cut).toList();
-  }
-
   List<Integer> ids(String key) {
     return items(key).map(JsonNode::asInt).toList();
   }
@@ -72,12 +68,7 @@ record Report(JsonNode status, Map<String, Double> metrics, long nanos) {
     return StreamSupport.stream(status.path(key).spliterator(), false).limit(LIST_MAX);
   }
 
-  /** The members that it reaches and that keep up. Older releases report only connections. */
-  List<Integer> available() {
-    return ids(status.has("available") ? "available" : "connected");
-  }
-
-  /** Each with the keys code, severity, message and remedy. Release 0.4 reports none. */
+  /** Each with the keys code, severity, message and remedy. */
   List<Report> conditions() {
     return items("conditions").map(each -> new Report(each, Map.of(), nanos)).toList();
   }
@@ -88,14 +79,6 @@ record Report(JsonNode status, Map<String, Double> metrics, long nanos) {
 
   boolean isRunning() {
     return text("state").equals("running");
-  }
-
-  boolean hasDiverged() {
-    if (status.has("diverged")) {
-      return status.hasNonNull("diverged");
-    }
-    return metrics.entrySet().stream()
-        .anyMatch(each -> each.getKey().startsWith("diverged/") && each.getValue() > 0);
   }
 
   private static String cut(JsonNode value) {

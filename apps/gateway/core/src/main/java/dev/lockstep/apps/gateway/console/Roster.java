@@ -16,6 +16,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The group as its folder describes it.
  *
+ * @param view the certified one if there is a client, and otherwise the folder's
+ * @param hasClient whether all replicas are asked on their client ports
  * @param admins the admin endpoints that are known, by replica
  * @param sites by replica; the host where no site is named
  */
@@ -24,6 +26,7 @@ record Roster(
     String name,
     String clusterId,
     View view,
+    boolean hasClient,
     Map<Integer, InetSocketAddress> admins,
     Map<Integer, String> sites) {
   static Roster read(
@@ -49,6 +52,16 @@ record Roster(
                 sites.put(member.id(), wan == null ? member.host() : wan.siteOf(member.id())));
     sites.putAll(givenSites);
     return new Roster(
-        directory.cluster().name(), directory.cluster().id(), directory.view(), admins, sites);
+        directory.cluster().name(),
+        directory.cluster().id(),
+        directory.view(),
+        false,
+        admins,
+        sites);
+  }
+
+  /** The same group as a client knows it. */
+  Roster inView(View certified) {
+    return new Roster(name, clusterId, certified, true, admins, sites);
   }
 }

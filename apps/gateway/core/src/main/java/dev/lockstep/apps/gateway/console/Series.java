@@ -40,6 +40,8 @@ final class Series {
       }
       if (now != null
           && last != null
+          && last.metrics().containsKey(COMMANDS)
+          && now.metrics().containsKey(COMMANDS)
           && now.nanos() != last.nanos()
           && now.metric(COMMANDS) >= last.metric(COMMANDS)) {
         rates.add(

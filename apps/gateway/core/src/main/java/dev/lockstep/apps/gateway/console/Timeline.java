@@ -20,9 +20,10 @@ final class Timeline {
 
   private final Deque<Event> events = new ArrayDeque<>();
   private final Map<Integer, Picture.State> states = new HashMap<>();
-  private final Map<Integer, Long> processes = new HashMap<>();
+  private final Map<Integer, String> starts = new HashMap<>();
   private @Nullable Picture before;
   private @Nullable Integer leader;
+  private boolean lacksQuorum;
 
   /** The newest first. */
   List<Event> events() {
@@ -52,18 +53,17 @@ final class Timeline {
     }
     for (Picture.Replica replica : now.replicas()) {
       Report report = reports.get(replica.id());
-      Long process = report == null ? null : processes.put(replica.id(), report.number("process"));
-      if (report != null && process != null && process != report.number("process")) {
+      String start = report == null ? null : starts.put(replica.id(), report.text("started"));
+      if (report != null && start != null && !start.equals(report.text("started"))) {
         add("busy", "Replica " + replica.id() + " restarted.");
       }
+      Picture.State state = replica.state();
       // A leader change is one event, not one for each member.
-      Picture.State state =
-          replica.state() == Picture.State.CHANGING_LEADER
-              ? Picture.State.HEALTHY
-              : replica.state();
-      Picture.State last = states.put(replica.id(), state);
-      if (last != null && last != state) {
-        addChange(replica.id(), state);
+      if (state != Picture.State.CHANGING_LEADER && state != Picture.State.CONNECTING) {
+        Picture.State last = states.put(replica.id(), state);
+        if (last != null && last != state) {
+          addChange(replica.id(), state);
+        }
       }
     }
     if (now.leader() != null && !now.leader().equals(leader)) {
@@ -74,10 +74,13 @@ final class Timeline {
               + (leader == null ? " leads." : " took over from replica " + leader + " as leader."));
       leader = now.leader();
     }
-    if (before != null && before.margin() < 0 != now.margin() < 0) {
-      add(
-          now.margin() < 0 ? "bad" : "good",
-          now.margin() < 0 ? "The group lost its quorum." : "The group has a quorum again.");
+    Integer spare = now.spare();
+    if (!lacksQuorum && now.verdict() == Picture.Verdict.NO_QUORUM) {
+      lacksQuorum = true;
+      add("bad", "The group lost its quorum.");
+    } else if (lacksQuorum && spare != null && spare >= 0) {
+      lacksQuorum = false;
+      add("good", "The group has a quorum again.");
     }
     before = now;
   }
@@ -85,8 +88,9 @@ final class Timeline {
   private void addChange(int id, Picture.State state) {
     String words =
         switch (state) {
-          case HEALTHY, VOUCHED, CHANGING_LEADER -> "is healthy";
-          case BEHIND -> "is far behind";
+          case HEALTHY -> "is healthy";
+          case UNREADY, CHANGING_LEADER, CONNECTING -> "is not ready";
+          case BEHIND -> "is behind";
           case RECOVERING -> "is recovering";
           case TRANSFERRING -> "began a state transfer";
           case ISOLATED -> "reaches no quorum";
@@ -94,16 +98,23 @@ final class Timeline {
           case DEGRADED -> "is degraded";
           case DISK_STALLED -> "has a stalled disk";
           case NOT_EXECUTING -> "executes nothing";
-          case NOT_VOTING -> "does not vote";
+          case UNCONFIRMED -> "is not seen to vote";
           case WRONG_CLOCK -> "has a wrong clock";
           case DIVERGED -> "has diverged";
           case FAULTY -> "was caught breaking the protocol";
           case STOPPED -> "has stopped";
-          case DOWN -> "is down";
+          case SILENT -> "does not answer";
+          case OUT_OF_REACH, UNASKED -> "is out of the console's reach";
         };
     boolean passes =
-        Set.of(Picture.State.BEHIND, Picture.State.RECOVERING, Picture.State.TRANSFERRING)
+        Set.of(
+                Picture.State.BEHIND,
+                Picture.State.RECOVERING,
+                Picture.State.TRANSFERRING,
+                Picture.State.OUT_OF_REACH)
             .contains(state);
-    add(state.counts ? "good" : passes ? "busy" : "bad", "Replica " + id + " " + words + ".");
+    add(
+        state == Picture.State.HEALTHY ? "good" : passes ? "busy" : "bad",
+        "Replica " + id + " " + words + ".");
   }
 }

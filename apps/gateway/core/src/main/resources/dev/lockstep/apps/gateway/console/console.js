@@ -1,17 +1,21 @@
 // Polls the console's server, and shows what it says.
 
 import {byId, call, clock, html, icon, show} from './dom.js';
-import {showGroup} from './group.js';
+import {showGroup, showUnknown} from './group.js';
 import {startLedger} from './ledger.js';
 import {showPlots} from './plots.js';
 
 const PERIOD_MILLIS = 400;
+const STALE_MILLIS = 5000;
 const KEPT_MILLIS = 300000;
 const prefersDark = matchMedia('(prefers-color-scheme: dark)');
 
 let samples = [];
 let replicas = [];
 let panels;
+
+/** When the console learned what the page shows. */
+let shownAt;
 
 const isPressed = id => byId(id).getAttribute('aria-pressed') === 'true';
 const isPaused = () => isPressed('pause');
@@ -22,11 +26,10 @@ function setTheme(isDark) {
   showPlots(samples, replicas);
 }
 
-/** Says why the page is not current, and fades it so that nobody relies on it. */
-function setNotice(text) {
-  byId('notice').hidden = !text;
-  show(byId('notice'), text, () => [text]);
-  document.body.classList.toggle('stale', !!text && !isPaused());
+/** Replaces the verdict and fades the rest, so that nobody relies on it. */
+function showStale(title, reason) {
+  document.body.classList.add('stale');
+  showUnknown(title, reason + (shownAt ? ` The last contact was at ${clock(shownAt)}.` : ''));
 }
 
 function showWarnings(warnings) {
@@ -50,6 +53,11 @@ async function refresh() {
     }
   }
   const state = await call(`api/state?after=${samples.at(-1)?.time ?? 0}`);
+  if (state.ageMillis > STALE_MILLIS) {
+    throw new Error('the console has stopped watching');
+  }
+  shownAt = Date.now() - state.ageMillis;
+  document.body.classList.remove('stale');
   samples = samples.concat(state.samples);
   samples = samples.filter(sample => sample.time > samples.at(-1).time - KEPT_MILLIS);
   replicas = state.group.replicas;
@@ -61,15 +69,15 @@ async function refresh() {
 
 async function poll() {
   try {
-    if (!isPaused()) {
+    if (isPaused()) {
+      showStale('Paused', 'This is not the present state of the group.');
+    } else {
       await refresh();
     }
-    setNotice(isPaused() ? 'Paused. This is not the present state of the group.' : '');
   } catch (failure) {
-    document.title = 'Not connected · Lockstep';
-    setNotice(failure.status === 401
+    showStale('Unknown', failure.status === 401
       ? 'Open the whole address that the console printed, with the part after the #.'
-      : 'The console does not answer. This is the last state that it reported.');
+      : 'The console does not answer.');
   }
   setTimeout(poll, PERIOD_MILLIS);
 }
@@ -77,6 +85,8 @@ async function poll() {
 byId('pause').addEventListener('click', () => byId('pause').setAttribute('aria-pressed', !isPaused()));
 byId('theme').addEventListener('click', () => setTheme(!isPressed('theme')));
 prefersDark.addEventListener('change', () => setTheme(prefersDark.matches));
+// Another secret belongs to another console, which may watch another group.
+addEventListener('hashchange', () => location.reload());
 addEventListener('resize', () => showPlots(samples, replicas));
 setTheme(prefersDark.matches);
 poll();

@@ -56,7 +56,7 @@ export async function call(path, body) {
     body: body && JSON.stringify(body),
     signal: AbortSignal.timeout(path.startsWith('api/') ? 3000 : 30000),
   });
-  const answer = await response.json();
+  const answer = await (response.headers.get('Content-Type').includes('json') ? response.json() : response.text());
   if (!response.ok) {
     throw Object.assign(new Error(answer.detail), {status: response.status});
   }

@@ -5,7 +5,10 @@ import {byId, count, html, icon, show, svg} from './dom.js';
 // Label, icon and tone. Label and icon differ wherever the colour does.
 const STATES = {
   HEALTHY: ['Healthy', 'good', 'good'],
-  VOUCHED: ['Seen by others', 'good', 'good'],
+  CONNECTING: ['Connecting', 'busy', 'busy'],
+  OUT_OF_REACH: ['Seen only by others', 'warn', 'warn'],
+  UNASKED: ['Not asked', 'note', 'note'],
+  UNREADY: ['Not ready', 'warn', 'warn'],
   CHANGING_LEADER: ['Changing leader', 'view', 'busy'],
   BEHIND: ['Behind', 'busy', 'warn'],
   RECOVERING: ['Recovering', 'busy', 'busy'],
@@ -13,54 +16,61 @@ const STATES = {
   ISOLATED: ['No quorum in reach', 'warn', 'warn'],
   WRONG_CLOCK: ['Wrong clock', 'warn', 'warn'],
   DEGRADED: ['Degraded', 'warn', 'warn'],
-  NOT_VOTING: ['Not voting', 'warn', 'warn'],
+  UNCONFIRMED: ['Unconfirmed', 'warn', 'warn'],
   NOT_EXECUTING: ['Not executing', 'warn', 'warn'],
   DISK_STALLED: ['Disk stalled', 'warn', 'bad'],
   STUCK: ['Stuck', 'warn', 'bad'],
   DIVERGED: ['Diverged', 'warn', 'bad'],
   FAULTY: ['Byzantine', 'warn', 'bad'],
   STOPPED: ['Stopped', 'bad', 'bad'],
-  DOWN: ['Down', 'bad', 'bad'],
+  SILENT: ['No answer', 'bad', 'bad'],
 };
 
-const votes = replica =>
-  replica.member && ['HEALTHY', 'DEGRADED', 'VOUCHED', 'CHANGING_LEADER'].includes(replica.state);
+// Icon, tone, title, and what that means.
+const VERDICTS = {
+  HEALTHY: ['good', 'good', 'Healthy', ''],
+  PARTLY_KNOWN: ['note', 'note', 'Healthy as far as asked', 'This folder has no client to ask the others.'],
+  DEGRADED: ['warn', 'warn', 'Serving, but degraded', ''],
+  LEADER_DOWN: ['warn', 'warn', 'The leader is down', 'The others replace it at the next write.'],
+  CHANGING_LEADER: ['view', 'busy', 'Changing leader', 'Calls wait for a moment.'],
+  REFUSING: ['warn', 'bad', 'Writes are refused', 'Small ones and deletions may still pass.'],
+  STUCK: ['bad', 'bad', 'Service stuck', 'A command does not end, so no call is answered.'],
+  DIVERGED: ['bad', 'bad', 'Replicas differ', 'Calls are ordered, but those whose results differ get no answer.'],
+  NO_QUORUM: ['bad', 'bad', 'No quorum', 'The replicas that answer have too few members to order anything.'],
+  UNKNOWN: ['note', 'note', 'Unknown', 'The answers so far do not tell whether the group has a quorum.'],
+};
 
-function verdict(group) {
-  const members = group.replicas.filter(replica => replica.member);
-  const missing = members.filter(replica => !votes(replica)).length;
-  const faults = `${group.margin} more ${group.byzantine ? 'fault' : 'crash'}` +
-    (group.margin === 1 ? '' : group.byzantine ? 's' : 'es');
-  const room = group.margin > 0 ? `It can take ${faults}.`
-    : group.fullMargin > 0 ? 'It cannot take another fault.' : 'It is too small to take any fault.';
-  if (group.margin < 0 && members.filter(replica => replica.state === 'STUCK').length > group.faults) {
-    return ['bad', 'bad', 'Service stuck', 'A command does not end, so no call is answered.'];
-  } else if (group.margin < 0 && members.filter(replica => replica.state === 'DIVERGED').length > group.faults) {
-    return ['bad', 'bad', 'Replicas differ', 'Calls are ordered, but those whose results differ get no answer.'];
-  } else if (group.margin < 0) {
-    return ['bad', 'bad', 'No quorum', 'The group orders nothing until more members are back.'];
-  } else if (group.leader === undefined) {
-    return ['view', 'busy', 'Changing leader', `Calls wait for a moment. ${room}`];
-  } else if (missing > 0 || group.margin < group.fullMargin || members.some(replica => replica.state === 'DEGRADED')) {
-    return ['warn', 'warn', 'Serving, but degraded', room];
+function room({spare, fullSpare}) {
+  if (spare > 0) {
+    return `${spare} more ${spare === 1 ? 'member' : 'members'} may stop.`;
   }
-  return ['good', 'good', 'Healthy', room];
+  return spare !== 0 ? '' : fullSpare > 0 ? 'No other member may stop.' : 'It is too small to lose a member.';
+}
+
+function showSummary(summary) {
+  byId('verdict').className = `card ${summary[1]}`;
+  show(byId('summary'), summary, ([name, tone, title, sentence]) =>
+    [icon(name, tone), html('div', {}, html('h2', {}, title), html('p', {}, sentence))]);
+}
+
+/** Takes the verdict and its figures back. */
+export function showUnknown(title, sentence) {
+  document.title = `${title} · Lockstep`;
+  showSummary(['note', 'note', title, sentence]);
+  show(byId('figures'), [], () => []);
 }
 
 function showVerdict(group) {
-  const summary = verdict(group);
-  const members = group.replicas.filter(replica => replica.member);
-  byId('verdict').className = `card ${summary[1]}`;
-  document.title = `${summary[2]} · ${group.name} · Lockstep`;
-  show(byId('summary'), summary, ([name, tone, title, sentence]) =>
-    [icon(name, tone), html('div', {}, html('h2', {}, title), html('p', {}, sentence))]);
+  const [name, tone, title, sentence] = VERDICTS[group.verdict];
+  document.title = `${title} · ${group.name} · Lockstep`;
+  showSummary([name, tone, title, `${sentence} ${room(group)}`.trim()]);
   const figure = (id, label, value, rest) => html('div', {},
     html('dt', {}, label), html('dd', {id}, value, rest ? html('small', {}, rest) : null));
-  const figures = [Math.max(0, group.margin), group.fullMargin, members.filter(votes).length,
-    members.length, group.leader ?? '–'];
-  show(byId('figures'), figures, ([margin, full, voting, all, leader]) => [
-    figure('margin', 'Faults to spare', margin, ` of ${full}`),
-    figure('voting', 'Members voting', voting, ` of ${all}`),
+  const figures = [group.spare === undefined ? '–' : Math.max(0, group.spare), group.fullSpare,
+    group.healthy, group.replicas.length, group.leader ?? '–'];
+  show(byId('figures'), figures, ([spare, full, healthy, all, leader]) => [
+    figure('spare', 'Members to spare', spare, ` of ${full}`),
+    figure('healthy', 'Known to be healthy', healthy, ` of ${all}`),
     figure('leader', 'Leader', leader),
   ]);
 }
@@ -87,7 +97,7 @@ function node(replica) {
 function link(a, b) {
   // Both ends must confirm a connection, as far as they answer.
   const claims = [a.connected?.includes(b.id), b.connected?.includes(a.id)];
-  const isDown = a.state === 'DOWN' || b.state === 'DOWN' || claims.includes(false);
+  const isDown = claims.includes(false);
   const kind = isDown ? 'broken' : a.leads || b.leads ? 'leading' : '';
   const isKnown = isDown || claims.includes(true);
   return isKnown && svg('line', {class: `link ${kind}`, x1: a.x, y1: a.y, x2: b.x, y2: b.y});
@@ -127,7 +137,7 @@ function row(replica, leader) {
     html('th', {scope: 'row'}, replica.id),
     html('td', {}, html('span', {class: `pill ${tone}`}, icon(name, tone), label),
       !!says.disagrees && html('span', {class: 'pill warn'}, icon('warn'), 'Disagrees')),
-    html('td', {}, role, replica.essential && html('small', {}, ' needed for the quorum')),
+    html('td', {}, role),
     html('td', {}, replica.site),
     [replica.member ? replica.weight : null, says.view, says.leader, says.decided, says.lag,
       says.clients].map(number),

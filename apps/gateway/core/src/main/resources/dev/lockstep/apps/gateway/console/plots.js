@@ -79,6 +79,6 @@ export function showPlots(samples, replicas) {
   draw('size', samples, [size, quota],
     {format: bytes, least: 1024, steps: Array.from({length: 50}, (unused, power) => 2 ** power)});
   caption('size', [last.stateBytes, last.quotaBytes], ([used, most]) => used === undefined
-    ? ['not reported by this service']
+    ? ['not reported']
     : [html('b', {}, bytes(used)), most ? ` of a quota of ${bytes(most)}` : ', no quota']);
 }
