@@ -49,7 +49,8 @@ final class Loop {
       int head = i;
       List<Integer> ends = before.get(head).stream().filter(each -> each > head).toList();
       if (!ends.isEmpty()) {
-        BitSet body = reach(ends, at -> at == head ? List.of() : before.get(at));
+        BitSet body = reach(ends, at -> at <= head ? List.of() : before.get(at));
+        body.clear(0, head); // Eclipse's compiler enters a loop by a jump to its test, at the end
         loops.add(new Loop(code, head, body));
       }
     }
