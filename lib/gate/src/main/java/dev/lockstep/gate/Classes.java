@@ -171,7 +171,7 @@ final class Classes {
     try {
       if (!isJdk(type)) {
         // Reflection links the class, and runs none of its code.
-        var unused = Class.forName(type.replace('/', '.'), false, loader).getFields();
+        requireNonNull(Class.forName(type.replace('/', '.'), false, loader).getFields());
       }
       return Optional.empty();
     } catch (ClassNotFoundException | LinkageError e) {
