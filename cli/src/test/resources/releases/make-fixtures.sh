@@ -1,25 +1,36 @@
 #!/usr/bin/env bash
-# Writes the folders that the Release*Test classes open, with the jar of release 0.3 or later.
-# Usage: make-fixtures.sh JAR OUT [FIXTURE]...
-# Without names it writes each fixture that the release has and OUT lacks. Never replace a committed one.
-# It needs Linux, a JDK, etcdctl and the ports 6700 to 6799. The keys are for tests only.
+# Writes the folders that the Release*Test classes open.
+# Usage: make-fixtures.sh JAR OUT [FIXTURE]...   folders of one release; 0.2 writes only sql-postgres
+#        make-fixtures.sh JARS OUT [FIXTURE]...  histories: groups that went through the releases in JARS/COMMIT.jar
+# Without names it writes each fixture that OUT lacks. Never replace a committed one.
+# It needs Linux, a JDK, etcdctl, PostgreSQL and the ports 6700 to 6799. The keys are for tests only.
 set -euo pipefail
 export LC_ALL=C.UTF-8
-jar=$(realpath "$1")
+source=$(realpath "$1")
 mkdir -p "$2"
 out=$(realpath "$2")
 shift 2
 port=6700 # ReleaseFolders moves this range to free ports
-root=$(realpath "$(dirname "$0")/../../../../..")
+here=$(realpath "$(dirname "$0")")
+root=$(realpath "$here/../../../../..")
 fabric=$root/apps/fabric/core/src/test/resources/fabric
 work=$(mktemp -d)
 
 # A program and not a function, because "diversity rotate" calls it too.
 # The first quotas follow the heap, and must fit that of the tests.
 mkdir "$work/bin"
-printf '#!/usr/bin/env bash\nexec java -Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar %q "$@"\n' "$jar" >"$work/bin/lockstep"
-chmod +x "$work/bin/lockstep"
 PATH=$work/bin:$PATH
+use() {
+  jar=$1
+  classes=$(jar tf "$jar")
+  printf '#!/usr/bin/env bash\nexec java -Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar %q "$@"\n' "$jar" >"$work/bin/lockstep"
+  chmod +x "$work/bin/lockstep"
+}
+program() { java -XX:TieredStopAtLevel=1 -cp "$jar" "$here/$1.java" "${@:2}"; }
+
+commits=([2]=1e4b0723 [3]=c3efe50e [4]=f31d5d4a [5]=509a1a35 [6]=6af78204)
+is_history() { [ -d "$source" ]; }
+use_release() { use "$source/${commits[release = $1]}.jar"; }
 
 clean_up() {
   local file pid
@@ -31,8 +42,8 @@ clean_up() {
 }
 trap clean_up EXIT
 
-# Release 0.5 brought typed services, and version 2 of contracts and secrets.
-since_05() { [[ $(jar tf "$jar") == *dev/lockstep/typed/* ]]; }
+# Whether the founding release is 0.5 or later, which brought typed services, and version 2 of contracts and secrets.
+since_05() { [[ $founding_classes == *dev/lockstep/typed/* ]]; }
 period() { sed -i -E "s/^(  period:) [0-9]+/\1 $2/" "$1/cluster.yaml"; }
 puts() { for i in $(seq "$1" "$2"); do echo "put key$i värde$i"; done; }
 put() { puts "$1" "$2" | lockstep kv kv --timeout 120 >/dev/null; }
@@ -41,18 +52,50 @@ checkpoints() { find g/replica-0/data -name '*.ckpt' | sort; }
 # Runs an init command for the group g, on the fixture's store.
 found() {
   lockstep "$@" g --base-port "$port" "${store[@]}"
-  period g 10
+  is_history || period g 10
 }
 
 # Calls a function with 1, 2, ... until a checkpoint of g holds its writes, and then once more, so that
 # the last write is only in the log. The file "count" gets the number of calls.
 write_past_checkpoint() {
+  if is_history; then
+    write_through_releases "$1"
+    return
+  fi
   local n=1 before
   "$1" 1
   before=$(checkpoints)
   while [ "$(checkpoints)" = "$before" ]; do "$1" $((++n)); done
   "$1" $((++n))
   echo "$n" >count
+}
+
+# Calls a function twice under each release from the founding one on, with all switches between them.
+# Of a group of four, behind/RELEASE keeps the data that replica 3 had at the end of that release.
+write_through_releases() {
+  local n=0
+  while true; do
+    "$1" $((++n))
+    "$1" $((++n))
+    ((release < 6)) || break
+    lockstep down g
+    keep_behind
+    use_release $((release + 1))
+    lockstep up g --timeout 300
+    case $release in
+      4) lockstep view g --timeout 300 upgrade-rules ;;
+      5)
+        lockstep view g --timeout 300 upgrade-rules --to 3
+        if [[ $name =~ etcd|contract|secret ]]; then lockstep view g --timeout 300 upgrade-service; fi
+        ;;
+      6) lockstep upgrade g --yes --timeout 300 ;;
+    esac
+    if [[ $(type -t "after_switch_$name") ]]; then "after_switch_$name"; fi
+  done
+  echo "$n" >count
+}
+keep_behind() {
+  if [ -d g/replica-3 ]; then mkdir -p behind && cp -r g/replica-3/data "behind/0.$release"; fi
 }
 
 # 30 keys in the backup and 40 in the group; each replica has checkpoints, and decisions behind them.
@@ -98,8 +141,16 @@ write_map() {
   lockstep down g
 }
 
+write_in-code() {
+  program InCode "$port"
+  lockstep up g --service kv --timeout 300
+  write_past_checkpoint put_key
+  lockstep down g
+}
+
+after_switch_ledger() { lockstep kv g quota "$((release + 10))MiB"; }
 write_ledger() {
-  found init --replicas 1 --ledger
+  found init --replicas "$replicas" --ledger
   lockstep up g --service kv --timeout 300
   lockstep trust g trust.yaml
   echo deed >deed
@@ -120,18 +171,22 @@ write_notary() {
 
 ctl() { ETCDCTL_API=3 etcdctl --endpoints "127.0.0.1:$((port + 90))" --command-timeout 60s --dial-timeout 60s "$@"; }
 put_revision() { ctl put key "värde$1" && sleep 0.3; }
-write_etcd() {
-  found etcd init --replicas 1
-  lockstep up g --timeout 300
+start_gateway() {
   lockstep etcd gateway "$PWD/g/client" --listen "127.0.0.1:$((port + 90))" &
   echo $! >gateway.pid
+}
+stop_gateway() { kill "$(cat gateway.pid)" && wait; }
+after_switch_etcd() { stop_gateway && start_gateway; }
+write_etcd() {
+  found etcd init --replicas "$replicas"
+  lockstep up g --timeout 300
+  start_gateway
   ctl put deleted once
   ctl del deleted
   ctl put leased long --lease "$(ctl lease grant 3000000000 | cut -d' ' -f2)"
   write_past_checkpoint put_revision
   lockstep down g
-  kill "$(cat gateway.pid)"
-  wait
+  stop_gateway
 }
 
 # The keys from "m" on have moved from g to h.
@@ -152,7 +207,7 @@ write_shards() {
 
 pay() { lockstep contract execute g "$(cat token)" '{"transfer":{"to":"c12ab-34cd","amount":7}}'; }
 write_contract() {
-  found contract init --replicas 1 --ledger --parameter ledger.auditors=all
+  found contract init --replicas "$replicas" --ledger --parameter ledger.auditors=all
   lockstep up g --timeout 300
   lockstep trust g trust.yaml
   lockstep contract deployers g --add client
@@ -182,7 +237,7 @@ write_secret() {
 add_once() { lockstep call g add 7 --idempotency-key "key$1"; }
 alarm() { lockstep call g set '{"name":"'"$1"'","after":"'"$2"'"}' >"$1"; }
 write_call() {
-  javac --release 17 -proc:none -cp "$jar" -d classes "$root/cli/src/test/resources/releases/Till.java"
+  javac --release 17 -proc:none -cp "$jar" -d classes "$here/Till.java"
   found init --replicas 1
   lockstep up g --service 'Till$Service' --classpath classes --timeout 300
   alarm past PT0.1S
@@ -191,7 +246,7 @@ write_call() {
   write_past_checkpoint add_once
   add_once 1
   lockstep down g
-  sed -i "s|$PWD|FIXTURE_FOLDER|" g/replica-0/data/service.yaml
+  find g -name service.yaml -exec sed -i "s|$PWD|FIXTURE_FOLDER|" {} +
 }
 
 # Replica 4 has replaced replica 0, and its own replacement by replica 5 waits for approval.
@@ -238,8 +293,42 @@ write_sql() {
   lockstep sql down sql
 }
 
+# Release 0.2 has version 1 of the SQL rules, and each later one a version more.
+sql_rules() {
+  local version=5
+  while ((version > 2)) && [[ $classes != *SqlCommand\$UpgradeTo$version.class* ]]; do version=$((version - 1)); done
+  if [[ $classes == *SqlCommand\$Upgrade.class* ]]; then echo $version; else echo 1; fi
+}
+sql_work() {
+  lockstep sql up g --timeout 300
+  program SqlWork "$here/work.sql" "$(sql_rules)" "$@"
+  lockstep sql down g
+}
+
+# Round 1 is in the checkpoint, at which a transaction is open. Its commit and round 2 are only in the log.
+write_postgres() {
+  # Releases before 0.5 need four replicas.
+  lockstep sql init g --engine postgres --faults $(($(sql_rules) < 4)) --base-port "$port"
+  period g 150
+  sql_work 1 "$1" 2
+}
+write_sql-lease() { write_postgres lease; }
+write_sql-postgres() {
+  if ! is_history; then
+    write_postgres transaction
+    return
+  fi
+  lockstep sql init g --engine postgres --base-port "$port"
+  sql_work 1
+  while ((release < 6)); do
+    keep_behind
+    use_release $((release + 1))
+    sql_work $((release - 1))
+  done
+}
+
+orderers=$(printf "$fabric/crypto/ordererOrganizations/ord.example.com/orderers/orderer%d.ord.example.com," 1 2 3 4)
 write_fabric() {
-  orderers=$(printf "$fabric/crypto/ordererOrganizations/ord.example.com/orderers/orderer%d.ord.example.com," 1 2 3 4)
   lockstep fabric init fabric --genesis "$fabric/genesis/raftsig10.block" --orderer "${orderers%,}" \
     --base-port "$port" --durability memory
   period fabric 10
@@ -250,26 +339,63 @@ write_fabric() {
   find fabric -name '*.yaml' -exec sed -i "s|$fabric|FABRIC_TEST_DATA|" {} +
 }
 
+# Orders these envelopes under a version of the ordering rules.
+order_under() {
+  local version=$1 frontend
+  shift
+  if ((version > 1)); then sed -i -e '/^rules:/d' -e "\$a rules: $version" g/fabric.yaml; fi
+  lockstep fabric up g --timeout 300
+  frontend=$(grep -om1 '127.0.0.1:[0-9]*' g/frontend-0/frontend.yaml)
+  (cd "$fabric" && program Broadcast "$frontend" crypto/ordererOrganizations/ord.example.com/orderers/orderer1.ord.example.com/tls/ca.crt "$@")
+  lockstep fabric down g
+}
+
+# Only version 1 keeps a long tag, and version 2 brought Ed25519. From version 3 on, an update of the
+# configuration names the newest version. Version 4 cuts the blocks of a BFT channel by its own interval.
+write_ordering() {
+  lockstep fabric init g --orderer "${orderers%,}" --base-port "$port" \
+    --genesis "$fabric/genesis/raftsig10.block,$fabric/genesis/bft10.block,$fabric/cases/plain/genesis.block"
+  order_under 1 cases/plain/long-tag.envelope envelopes/{raftsig10,bft10}/{12-burst-00,72-batchsize20}.pb
+  keep_behind && use_release 3
+  order_under 2 cases/plain/ed25519.envelope envelopes/{raftsig10,bft10}/{12-burst-01,75-endpoint-add}.pb
+  keep_behind && use_release 5
+  order_under 3 envelopes/{raftsig10,bft10}/{12-burst-02,76-batchtimeout250}.pb
+  keep_behind && use_release 6
+  order_under 4 envelopes/{raftsig10,bft10}/{12-burst-03,78-remove-org2}.pb
+  find g -name '*.yaml' -exec sed -i "s|$fabric|FABRIC_TEST_DATA|" {} +
+}
+
 pack() {
   # An image of the index has a checksum of its files, among which is one named like a log.
   find . \( -name '*.log' ! -path '*/index/*' -o -name 'LOG*' -o -name '*.pid' -o -name lock -o -name database \) \
     -prune -exec rm -r {} +
-  if grep -rlaF -e "$work" -e "$root" -e "$jar" . >&2; then
+  if grep -rlaF -e "$work" -e "$root" -e "$source" . >&2; then
     echo "make-fixtures: the files above hold a path of this machine" >&2
     exit 1
   fi
   jar cMf "$out/$1.zip" ./*
 }
 
-if [ $# = 0 ]; then
-  set -- kv map ledger notary etcd shards sql fabric diversity
-  if [[ $(lockstep init --help) == *--store* ]]; then
-    set -- "$@" contract secret {kv,ledger,notary,etcd,shards,contract,secret}-disk
+declare -A founding_release=([sql-postgres]=2 [ordering]=2 [ledger]=3 [notary]=3 [etcd]=3 [contract]=4 [secret]=4 [call]=5)
+if is_history; then
+  replicas=4
+  if [ $# = 0 ]; then set -- "${!founding_release[@]}"; fi
+else
+  replicas=1
+  use "$source"
+  if [ $# = 0 ]; then
+    set -- kv map ledger notary etcd shards sql sql-postgres fabric diversity
+    if [[ $(lockstep init --help) == *--store* ]]; then
+      set -- "$@" contract secret {kv,ledger,notary,etcd,shards,contract,secret}-disk
+    fi
+    if (($(sql_rules) >= 4)); then set -- "$@" call call-disk sql-lease; fi
+    if (($(sql_rules) >= 5)); then set -- "$@" in-code; fi
   fi
-  if since_05; then set -- "$@" call call-disk; fi
 fi
 for name; do
   [ ! -e "$out/$name.zip" ] || continue
+  if is_history; then use_release "${founding_release[$name]}"; fi
+  founding_classes=$classes
   mkdir "$work/$name"
   cd "$work/$name"
   if [[ $name == *-disk ]]; then store=(--store disk --disk 1GiB); else store=(); fi

@@ -117,11 +117,12 @@ class DocumentedApiTest {
   /** The list alone protects nothing, because japicmp reads only the baseline. */
   @Test
   void theBaselineHasEveryListedClassOfTheRelease() throws IOException {
+    List<String> listed = Files.readAllLines(ROOT.resolve("checks/api-packages.txt"));
     try (ZipFile baseline = new ZipFile(BASELINE.toFile())) {
       byte[] leftOut = baseline.getInputStream(baseline.getEntry("left-out.txt")).readAllBytes();
       assertThat(new String(leftOut, StandardCharsets.UTF_8).lines())
           .isNotEmpty()
-          .filteredOn(DocumentedApiTest::isListed)
+          .filteredOn(type -> isListed(type) && !listed.contains("!" + type))
           .as("classes that checks/api-baseline.jar lacks; write it again from the last release")
           .isEmpty();
     }

@@ -9,9 +9,14 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.cli.fixtures.ServingCommand;
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.frontend.Frontend;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.services.kv.KeyValueStore;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.testsupport.Await;
@@ -29,10 +34,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -49,15 +56,26 @@ class ReleaseApplicationsTest extends GroupTest {
 
   /** These fixtures of the last release are part of the default tests. */
   private static final Set<String> QUICK =
-      Set.of("map", "kv-disk", "ledger", "notary", "contract", "call");
+      Set.of("map", "kv-disk", "ledger", "notary", "contract", "call", "in-code");
 
   /** These had only version 1 of contracts, secrets and etcd, and earlier SQL rules. */
   private static final Set<String> BEFORE_05 = Set.of("c3efe50e", "f31d5d4a");
 
+  private static final String RELEASE_06 = "6af78204";
+
   /** Replicas of SQL and Fabric, whose commands stop only with their JVM. */
   private final List<AutoCloseable> running = new ArrayList<>();
 
+  /** {@link ReleasePostgresTest} and {@link ReleaseOrderingTest} open these. */
+  private static final Set<String> ELSEWHERE = Set.of("sql-postgres", "sql-lease", "ordering");
+
+  /** Whether release 0.5 or a later one founded the group. */
   private boolean isSince05;
+
+  /** The release that last ran the group. */
+  private String lastRelease;
+
+  private boolean isHistory;
 
   /** Only the commands that run a replica set this level. The group resets it. */
   @BeforeEach
@@ -85,7 +103,8 @@ class ReleaseApplicationsTest extends GroupTest {
     List<Arguments> fixtures = new ArrayList<>();
     for (String release : releases) {
       for (String name : ReleaseFolders.names(release)) {
-        if (quick == (release.equals(releases.get(0)) && QUICK.contains(name))) {
+        if (!ELSEWHERE.contains(name)
+            && quick == (release.equals(releases.get(0)) && QUICK.contains(name))) {
           fixtures.add(Arguments.of(release, name));
         }
       }
@@ -98,8 +117,41 @@ class ReleaseApplicationsTest extends GroupTest {
   void aFolderContinues(String release, String name) throws Exception {
     ReleaseFolders.unpack(group, release, name);
     isSince05 = !BEFORE_05.contains(release);
+    lastRelease = release;
+    check(name);
+  }
+
+  static List<Arguments> histories() throws IOException {
+    List<Arguments> histories = new ArrayList<>();
+    for (String name : ReleaseFolders.names(ReleaseFolders.HISTORIES)) {
+      if (!ELSEWHERE.contains(name)) {
+        ReleaseFolders.starts(name).forEach(start -> histories.add(Arguments.of(name, start)));
+      }
+    }
+    return histories;
+  }
+
+  @ParameterizedTest
+  @MethodSource("histories")
+  @Tag("slow")
+  void aHistoryContinues(String name, String start) throws Exception {
+    ReleaseFolders.unpackHistory(group, name, start);
+    isHistory = true;
+    lastRelease = RELEASE_06;
+    check(name);
+    assertThat(group.ok("status @g")).contains("rules version 4");
+  }
+
+  @Test
+  void aLedgerIsReplayedAndAuditedAcrossEveryVersionOfTheRules() throws Exception {
+    aHistoryContinues("ledger", ReleaseFolders.WHOLE_LOG);
+    assertThat(group.ok("kv @g quota")).contains("Quota: 16.0 MiB");
+  }
+
+  private void check(String name) throws Exception {
     switch (name) {
       case "kv" -> kv();
+      case "in-code" -> builtInCode();
       case "kv-disk" -> kvOnDisk();
       case "map" -> map();
       case "ledger", "ledger-disk" -> ledger();
@@ -131,6 +183,20 @@ class ReleaseApplicationsTest extends GroupTest {
     restoreBackup("kv", 4);
     assertKeysAndPut("kv", numbered("key", 30));
     assertThat(ClusterDirectory.open(group.path("kv")).view().revoked()).isEqualTo(revoked);
+  }
+
+  private void builtInCode() throws IOException {
+    ClusterConfig cluster = ClusterDirectory.open(group.path("g")).cluster();
+    assertThat(cluster.isOpen()).isTrue();
+    assertThat(cluster.view().rulesVersion()).isEqualTo(2);
+    assertThat(cluster.managers()).isEqualTo(View.Managers.NOBODY);
+    up("g", 0, 1, 2, 3);
+    assertKeysAndPut("g", numbered("key", count()));
+    try (ServiceProxy stranger =
+        ServiceProxy.builder(cluster, ClientCredentials.selfSigned("stranger")).build()) {
+      assertThat(new KeyValueStore(stranger).count(Optional.empty(), Optional.empty()))
+          .isEqualTo(count() + 1);
+    }
   }
 
   private void kvOnDisk() throws IOException {
@@ -182,7 +248,7 @@ class ReleaseApplicationsTest extends GroupTest {
 
   private void etcd() throws Exception {
     up("g", 0);
-    assertServiceVersion();
+    assertServiceVersion(3);
     List<String> command = group.arguments("etcd gateway @g/client --listen " + etcdAddress());
     try (ServingCommand gateway = ServingCommand.onThread(group.path(""), command)) {
       gateway.await("(" + etcdAddress() + ")");
@@ -237,7 +303,7 @@ class ReleaseApplicationsTest extends GroupTest {
 
   private void contract() throws IOException {
     up("g", 0);
-    assertServiceVersion();
+    assertServiceVersion(3);
     if (isSince05) {
       assertThat(group.ok("contract limits @g")).containsPattern("4,?321,?000");
       assertThat(group.ok("contract info @g " + text("managed"))).contains("managed");
@@ -271,7 +337,7 @@ class ReleaseApplicationsTest extends GroupTest {
     group.ok("secret put @g key1 @value2");
     group.ok("secret get @g key1 --out @new");
     assertThat(text("new")).isEqualTo("värde2");
-    assertServiceVersion();
+    assertServiceVersion(2);
     if (isSince05) {
       // The prefix is reserved for bob, whom the managers have also made an owner of key2.
       group.refused("secret put @g bob/own @value2");
@@ -280,10 +346,11 @@ class ReleaseApplicationsTest extends GroupTest {
     }
   }
 
-  private void assertServiceVersion() throws IOException {
+  private void assertServiceVersion(int of06) throws IOException {
+    int expected = lastRelease.equals(RELEASE_06) ? of06 : isSince05 ? 2 : 1;
     assertThat(JSON.readTree(group.run("status @g --json").out()).findValues("serviceVersion"))
         .isNotEmpty()
-        .allMatch(version -> version.asInt() == (isSince05 ? 2 : 1));
+        .allMatch(version -> version.asInt() == expected);
   }
 
   private void typedService() throws IOException {
@@ -309,8 +376,8 @@ class ReleaseApplicationsTest extends GroupTest {
               group.path("sql/replica-0/data"),
               ClusterDirectory.open(group.path("sql")).cluster().clusterDigest())) {
         assertThat(new DataInputStream(newest.content()).readInt())
-            .as("the snapshot format of version 4 of the SQL rules")
-            .isEqualTo(5);
+            .as("the snapshot format of version 4 or 5 of the SQL rules")
+            .isEqualTo(lastRelease.equals(RELEASE_06) ? 6 : 5);
       }
     }
     List<String> restores = expectedRestores("sql", 0, 1, 2, 3);
@@ -403,9 +470,9 @@ class ReleaseApplicationsTest extends GroupTest {
   }
 
   private void up(String folder, int... replicas) throws IOException {
-    List<String> restores = expectedRestores(folder, replicas);
+    List<String> restores = isHistory ? List.of() : expectedRestores(folder, replicas);
     group.ok("up @" + folder + " --timeout 150");
-    assertThat(Files.readString(group.log())).contains(restores);
+    assertThat(restores).allMatch(Files.readString(group.log())::contains);
   }
 
   private void awaitInLog(List<String> lines) throws Exception {

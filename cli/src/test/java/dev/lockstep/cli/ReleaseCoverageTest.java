@@ -17,17 +17,24 @@ class ReleaseCoverageTest {
   private static final Set<String> HAS_NO_STORE_ON_DISK =
       Set.of("map", "sql", "fabric", "diversity");
 
-  /** It is the user's code, so no application stands for it. */
-  private static final List<String> TYPED_SERVICE = List.of("call", "call-disk");
+  /** The user's code and the second SQL engine, for which no application stands. */
+  private static final List<String> OTHERS =
+      List.of("call", "call-disk", "in-code", "sql-postgres", "sql-lease");
 
   /** Patterns of the fixtures that a release was too early for. */
   private static final Map<String, String> ADDED_AFTER =
-      Map.of("c3efe50e", "call|contract|secret|.*-disk", "f31d5d4a", "call.*");
+      Map.of(
+          "c3efe50e",
+          "call|contract|secret|.*-disk|sql-lease|in-code",
+          "f31d5d4a",
+          "call.*|sql-lease|in-code",
+          "509a1a35",
+          "in-code");
 
   @ParameterizedTest
   @MethodSource("dev.lockstep.cli.ReleaseFolders#releases")
   void everyApplicationHasAFixtureOrAReason(String release) throws IOException {
-    List<String> wanted = new ArrayList<>(TYPED_SERVICE);
+    List<String> wanted = new ArrayList<>(OTHERS);
     for (Application application : ServiceLoader.load(Application.class)) {
       if (!STORES_NO_STATE.contains(application.getClass().getSimpleName())) {
         for (String name : application.names()) {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import java.util.zip.ZipInputStream;
 
 /** The folders that {@code releases/make-fixtures.sh} wrote with the jar of each release. */
@@ -31,6 +32,14 @@ final class ReleaseFolders {
 
   static final String FABRIC =
       Path.of("../apps/fabric/core/src/test/resources/fabric").toAbsolutePath().toString();
+
+  /** The folder of the groups that went through several releases, with every switch. */
+  static final String HISTORIES = "histories";
+
+  /** A start of a history for which every replica executes its log from the first entry. */
+  static final String WHOLE_LOG = "whole log";
+
+  private static final String AS_STORED = "as stored";
 
   private ReleaseFolders() {}
 
@@ -46,6 +55,38 @@ final class ReleaseFolders {
   static List<String> names(String release) throws IOException {
     try (Stream<Path> zips = Files.list(ROOT.resolve(release))) {
       return zips.map(zip -> zip.getFileName().toString().replace(".zip", "")).sorted().toList();
+    }
+  }
+
+  /**
+   * The ways to start a history: {@link #WHOLE_LOG}, and with replica 3 left behind at the end of
+   * each earlier release. A group of one starts as it was stored instead.
+   */
+  static List<String> starts(String history) throws IOException {
+    try (ZipFile zip = new ZipFile(ROOT.resolve(HISTORIES + "/" + history + ".zip").toFile())) {
+      List<String> behind =
+          zip.stream()
+              .map(ZipEntry::getName)
+              .filter(name -> name.matches("behind/[^/]+/"))
+              .toList();
+      return Stream.concat(
+              Stream.of(WHOLE_LOG), behind.isEmpty() ? Stream.of(AS_STORED) : behind.stream())
+          .toList();
+    }
+  }
+
+  /** Unpacks a history for one of its {@link #starts}. */
+  static void unpackHistory(TestGroup group, String history, String start) throws IOException {
+    unpack(group, HISTORIES, history);
+    if (start.equals(WHOLE_LOG)) {
+      try (Stream<Path> files = Files.walk(group.path("g"))) {
+        for (Path file : files.filter(each -> each.toString().endsWith(".ckpt")).toList()) {
+          Files.delete(file);
+        }
+      }
+    } else if (!start.equals(AS_STORED)) {
+      group.delete("g/replica-3/data");
+      Files.move(group.path(start), group.path("g/replica-3/data"));
     }
   }
 

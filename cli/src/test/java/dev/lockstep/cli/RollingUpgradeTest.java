@@ -79,7 +79,15 @@ class RollingUpgradeTest {
     step("two replicas upgraded", List.of(0, 3), List.of(1, 2));
     List<ServiceProxy> crowd = group.clients("crowd", 24);
     withCrowd("mixed", crowd, () -> true);
-    assertThat(group.metric(1, "lockstep_contact_calls_total")).isZero();
+    boolean isBefore06 = !hasClass("dev/lockstep/network/contact/ContactRule");
+    if (isBefore06) {
+      assertThat(group.metric(1, "lockstep_contact_calls_total")).isZero();
+      assertThat(
+              Commands.run(
+                      group.arguments("view", "upgrade-rules", "--to", "4").toArray(String[]::new))
+                  .err())
+          .contains("replicas [0, 3] run an older release");
+    }
     assertThat(group.metric(0, "lockstep_client_bad_messages_total")).isZero();
     Commands.Output early = Commands.run(changeTooNewForTheRelease().toArray(String[]::new));
     assertThat(early.code()).isNotZero();
@@ -87,12 +95,6 @@ class RollingUpgradeTest {
     assertThat(early.err())
         .containsPattern(
             "replicas \\[0, 3]|replica 0 (runs an older|has version 1).*replica 3 \\1");
-
-    assertThat(
-            Commands.run(
-                    group.arguments("view", "upgrade-rules", "--to", "4").toArray(String[]::new))
-                .err())
-        .contains("replicas [0, 3] run an older release");
 
     group.moveLeaderTo(0);
     group.kill(0);
@@ -110,7 +112,9 @@ class RollingUpgradeTest {
     withCrowd("rolled", crowd, () -> group.metric(1, "lockstep_contact_calls_total") > 500);
     crowd.forEach(ServiceProxy::close);
 
-    group.run("view", "upgrade-rules");
+    if (isBefore06) {
+      group.run("view", "upgrade-rules");
+    }
     group.run(
         "roll",
         "--service",
@@ -120,8 +124,12 @@ class RollingUpgradeTest {
         "" + RunningGroup.TIMEOUT);
     assertThat(group.run("view", "upgrade-service")).contains("runs version 2");
     step("service switched", List.of(), List.of(1, 2, 3, 4));
-    assertThat(group.run("status")).contains("rules version 3").doesNotContain("differ");
-    assertThat(group.run("view", "upgrade-rules", "--to", "4")).contains("rules version 4");
+    assertThat(group.run("status"))
+        .contains("rules version " + (isBefore06 ? 3 : 4))
+        .doesNotContain("differ");
+    if (isBefore06) {
+      assertThat(group.run("view", "upgrade-rules", "--to", "4")).contains("rules version 4");
+    }
     step("rules switched", List.of(), List.of(1, 2, 3, 4));
 
     load.stop();
@@ -147,13 +155,17 @@ class RollingUpgradeTest {
   }
 
   private List<String> changeTooNewForTheRelease() throws IOException {
+    if (hasClass("dev/lockstep/protocol/view/LeasePolicy")) {
+      return group.arguments("view", "upgrade-service", "2");
+    }
+    return hasClass("dev/lockstep/cli/PolicyCommand")
+        ? group.arguments("view", "upgrade-rules")
+        : group.arguments("view", "set-policy", "--replies", "early");
+  }
+
+  private boolean hasClass(String name) throws IOException {
     try (ZipFile classes = new ZipFile(jar)) {
-      if (classes.getEntry("dev/lockstep/protocol/view/LeasePolicy.class") != null) {
-        return group.arguments("view", "upgrade-service", "2");
-      }
-      return classes.getEntry("dev/lockstep/cli/PolicyCommand.class") == null
-          ? group.arguments("view", "set-policy", "--replies", "early")
-          : group.arguments("view", "upgrade-rules");
+      return classes.getEntry(name + ".class") != null;
     }
   }
 

@@ -46,7 +46,6 @@ final class SupervisedTrial {
       done
       """;
 
-  /** The unit of release 0.5 has no notification. */
   private static final String SYSTEMCTL =
       """
       cd /var/lib
@@ -55,7 +54,7 @@ final class SupervisedTrial {
       while [ -e pid ]; do sleep 0.1; done
       [ "$1" != stop ] || exit 0
       touch wanted
-      until [ -e ready ] || [[ "$(readlink installed)" = */old ]]; do sleep 0.1; done
+      until [ -e ready ]; do sleep 0.1; done
       """;
 
   private final Hosts hosts;
@@ -195,8 +194,8 @@ final class SupervisedTrial {
     awaitHealth();
     FutureTask<Void> load = new FutureTask<>(this::deposit);
     new Thread(load).start();
-    assertThat(shell(STATUS)).contains("Lockstep 0.5.0-SNAPSHOT runs on replicas 0, 1, 2, 3");
-    step("status shows release 0.5");
+    assertThat(shell(STATUS)).contains("Lockstep 0.6.0-SNAPSHOT runs on replicas 0, 1, 2, 3");
+    step("status shows release 0.6");
     upgrade();
     deploy();
     keepTheQuorum();
@@ -225,11 +224,10 @@ final class SupervisedTrial {
     }
     shell(on(2, "lockstep backup /var/lib/lockstep/replica-2 /var/lib/lockstep-backups/before"));
     shell(documented(ON_ALL));
-    assertThat(refused(UPGRADE)).contains("cannot be undone");
     assertThat(shell(UPGRADE + " --yes")).contains("complete");
     assertThat(shell(UPGRADE))
         .contains("rules version " + RulesVersion.NEWEST)
-        .doesNotContain("0.5.0");
+        .doesNotContain("0.6.0");
     step("upgraded");
   }
 
