@@ -29,6 +29,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -56,7 +57,7 @@ class ReleaseApplicationsTest extends GroupTest {
 
   /** These fixtures of the last release are part of the default tests. */
   private static final Set<String> QUICK =
-      Set.of("map", "kv-disk", "ledger", "notary", "contract", "call", "in-code");
+      Set.of("map", "kv-disk", "ledger", "notary", "contract", "call", "in-code", "diversity");
 
   /** These had only version 1 of contracts, secrets and etcd, and earlier SQL rules. */
   private static final Set<String> BEFORE_05 = Set.of("c3efe50e", "f31d5d4a");
@@ -442,6 +443,10 @@ class ReleaseApplicationsTest extends GroupTest {
     up("g", 1, 2, 3);
     assertKeysAndPut("g", numbered("key", 20));
     group.ok("diversity rotate @g --cancel --apply" + inputs);
+    for (String file : List.of("pool.journal", "pool.log")) {
+      assertThat(Files.getPosixFilePermissions(group.path(file)))
+          .doesNotContain(PosixFilePermission.OTHERS_READ);
+    }
     assertThat(text("stopped").lines()).containsExactly("0", "5");
     JsonNode after = JSON.readTree(text("pool.journal"));
     assertThat(after.hasNonNull("pending")).isFalse();

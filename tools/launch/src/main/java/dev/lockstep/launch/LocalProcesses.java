@@ -1,5 +1,6 @@
 package dev.lockstep.launch;
 
+import dev.lockstep.config.OwnerOnly;
 import dev.lockstep.launch.ProcessEvent.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,6 +80,7 @@ public final class LocalProcesses {
       return new RunningProcess(process, running.get(), false, 0);
     }
     long offset = Files.exists(process.logFile()) ? Files.size(process.logFile()) : 0;
+    OwnerOnly.folder(process.folder());
     return new RunningProcess(process, launcher.start(process), true, offset);
   }
 

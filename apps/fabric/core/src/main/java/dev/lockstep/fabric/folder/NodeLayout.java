@@ -3,6 +3,7 @@ package dev.lockstep.fabric.folder;
 import com.google.protobuf.ByteString;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Durability;
+import dev.lockstep.config.OwnerOnly;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.config.YamlRecords;
 import dev.lockstep.fabric.RefusedException;
@@ -93,7 +94,7 @@ public record NodeLayout(
                 : null,
             EndpointFile.plain(LOOPBACK + (base + OPERATIONS_PORT))));
     YamlRecords.write(
-        Files.createDirectory(service.resolve("frontend-" + id)).resolve(FrontendFile.NAME),
+        OwnerOnly.folder(service.resolve("frontend-" + id)).resolve(FrontendFile.NAME),
         "A frontend: what peers and clients connect to. Paths are relative to this folder.",
         new FrontendFile(
             "../" + FabricFile.NAME,

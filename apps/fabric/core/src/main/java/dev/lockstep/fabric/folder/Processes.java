@@ -1,6 +1,7 @@
 package dev.lockstep.fabric.folder;
 
 import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.config.OwnerOnly;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.admin.CertificateExpiry;
@@ -55,7 +56,7 @@ public final class Processes {
                   replica.views(),
                   signer,
                   fabric.genesis(root),
-                  folder.resolve(settings.data()),
+                  OwnerOnly.folder(folder.resolve(settings.data())),
                   listen.getHostString(),
                   listen.getPort()));
     } catch (RefusedException e) {
@@ -100,7 +101,9 @@ public final class Processes {
     }
     NodeFile settings = NodeFile.read(folder);
     return new RetiredNode(
-        replica, folder.resolve(settings.data()), FabricFile.address(settings.listen()));
+        replica,
+        OwnerOnly.folder(folder.resolve(settings.data())),
+        FabricFile.address(settings.listen()));
   }
 
   /** Opens a frontend like {@code DIR/frontend-0}, which does not serve yet. */
@@ -139,7 +142,7 @@ public final class Processes {
             client.views(),
             FabricFolder.nodeSet(client.cluster(), fabric, root, near),
             fabric.rulesVersion(),
-            folder.resolve(settings.data()),
+            OwnerOnly.folder(folder.resolve(settings.data())),
             new InetSocketAddress(listen.getHostString(), listen.getPort()),
             bytes(folder, settings.tlsCertificate()),
             bytes(folder, settings.tlsKey()),

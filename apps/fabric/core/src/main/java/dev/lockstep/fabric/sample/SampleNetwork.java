@@ -1,6 +1,7 @@
 package dev.lockstep.fabric.sample;
 
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.fabric.frontend.Frontend;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
@@ -37,8 +38,7 @@ public record SampleNetwork(List<Path> orderers, Path client, List<Path> genesis
    */
   public static SampleNetwork write(Path folder, int nodes, List<Integer> blocks)
       throws IOException {
-    Files.createDirectories(folder.toAbsolutePath().getParent());
-    Files.createDirectory(folder);
+    ClusterDirectory.createPrivate(folder);
     SampleOrganization orderers = new SampleOrganization(ORDERERS);
     SampleOrganization clients = new SampleOrganization(CLIENTS);
     List<Path> identities = new ArrayList<>();

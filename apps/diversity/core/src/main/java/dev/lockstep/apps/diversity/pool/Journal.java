@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.lockstep.config.DurableFile;
+import dev.lockstep.config.OwnerOnly;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -170,6 +171,7 @@ public record Journal(
       put(top.putObject("pending").put("step", pending.step().name()), pending.replacement());
     }
     DurableFile.write(file(pool), top.toPrettyString() + "\n");
+    OwnerOnly.file(file(pool));
   }
 
   /** Makes the content of a file durable, before a journal entry relies on it. */

@@ -1,6 +1,7 @@
 package dev.lockstep.apps.diversity.rotation;
 
 import dev.lockstep.apps.diversity.pool.Pool;
+import dev.lockstep.config.OwnerOnly;
 import dev.lockstep.launch.ProcessLog;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -88,12 +89,8 @@ final class OperatorPrograms {
     command.set(0, resolve(command.get(0)));
     command.addAll(List.of(arguments));
     String call = name + " " + String.join(" ", arguments);
-    Path log = pool.sibling("log");
-    Files.writeString(
-        log,
-        Instant.now() + " " + call + "\n",
-        StandardOpenOption.CREATE,
-        StandardOpenOption.APPEND);
+    Path log = OwnerOnly.file(pool.sibling("log"));
+    Files.writeString(log, Instant.now() + " " + call + "\n", StandardOpenOption.APPEND);
     long logged = Files.size(log);
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
     builder.environment().put("LOCKSTEP_CLUSTER", cluster.toString());
