@@ -92,6 +92,7 @@ final class FabricJoinCommand implements Callable<Integer> {
         folder,
         operator -> {
           operator.requireContinued(block.config().channelId(), block.proposal().tip());
+          folder.requireUnforgeable(block.config(), operator.directory());
           folder
               .warnings(block.config(), operator.directory())
               .forEach(warning -> out.println("WARNING: " + warning + "."));

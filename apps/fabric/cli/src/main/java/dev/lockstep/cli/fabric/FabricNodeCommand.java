@@ -118,7 +118,7 @@ final class FabricNodeCommand implements Callable<Integer> {
       replica.retire();
     } catch (IOException e) {
       throw new UncheckedIOException(
-          "it was removed, but its signing-key.pem could not be erased", e);
+          new IOException("it was removed, but its signing-key.pem could not be erased: " + e, e));
     }
   }
 }

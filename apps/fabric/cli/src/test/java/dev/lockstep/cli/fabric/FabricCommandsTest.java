@@ -60,15 +60,19 @@ class FabricCommandsTest {
   }
 
   @Test
-  void initMakesAFolderAndWarnsOfWeakPolicies() {
-    Result made = init("genesis/raftany10.block", 4);
+  void initRefusesAPolicyThatOneNodeSatisfies() {
+    badInput(init("genesis/raftany10.block", 4), "could forge blocks");
+    assertThat(temp.resolve("o")).doesNotExist();
+  }
+
+  @Test
+  void initMakesAFolder() {
+    Result made = init("genesis/raftsig10.block", 4);
     assertThat(made.err).isEmpty();
     assertThat(made.code).isZero();
     assertThat(made.out)
         .contains("4 nodes, of which 1 may be faulty")
-        .contains("frontend-3 listens at 127.0.0.1:7084")
-        .contains("WARNING: channel raftany10")
-        .contains("could forge blocks");
+        .contains("frontend-3 listens at 127.0.0.1:7084");
     assertThat(temp.resolve("o/fabric.yaml")).exists();
     badInput(
         run("replica", temp.resolve("o/replica-0").toString(), "--service=kv"),

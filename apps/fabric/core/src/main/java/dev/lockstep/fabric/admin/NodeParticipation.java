@@ -2,6 +2,7 @@ package dev.lockstep.fabric.admin;
 
 import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.consortium.BlockTrust;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.consortium.Outcome;
 import dev.lockstep.fabric.consortium.Proposal;
@@ -12,6 +13,7 @@ import dev.lockstep.fabric.node.GenesisBlock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -68,6 +70,10 @@ public record NodeParticipation(FabricNode node, Predicate<String> isServed)
   public Outcome join(ByteString block) throws IOException, RefusedException {
     GenesisBlock genesis = GenesisBlock.of(block);
     node.requireContinued(genesis.config().channelId(), genesis.proposal().tip());
+    Optional<String> weakness = BlockTrust.weakness(genesis.config(), node.nodes().identities());
+    if (weakness.isPresent()) {
+      throw new RefusedException(weakness.get());
+    }
     Outcome outcome = node.propose(genesis.proposal());
     // Scripts use a channel as soon as the last join has returned.
     String name = genesis.config().channelId();

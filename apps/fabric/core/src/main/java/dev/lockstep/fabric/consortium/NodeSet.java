@@ -1,5 +1,6 @@
 package dev.lockstep.fabric.consortium;
 
+import com.google.protobuf.ByteString;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Contact;
 import dev.lockstep.fabric.follow.NodeIdentity;
@@ -109,5 +110,10 @@ public record NodeSet(
     Map<Integer, Object> all = new LinkedHashMap<>();
     signers.forEach(signer -> all.put(signer.node(), List.copyOf(signer.keys().keySet())));
     return all;
+  }
+
+  /** The current identity of each node. */
+  public List<ByteString> identities() {
+    return signers().stream().map(each -> each.keys().keySet().iterator().next()).toList();
   }
 }

@@ -4,6 +4,7 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.fabric.admin.CertificateExpiry;
 import dev.lockstep.fabric.config.ChannelConfig;
+import dev.lockstep.fabric.consortium.BlockTrust;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.consortium.NodeSet;
 import dev.lockstep.fabric.frontend.Frontend;
@@ -80,10 +81,7 @@ public record FabricFolder(Path path, ClusterDirectory cluster, FabricFile file)
   /** What peers will not like about a channel with the nodes of this directory. */
   public List<String> warnings(ChannelConfig config, Directory directory) throws IOException {
     NodeSet nodes = nodeSet(directory);
-    List<String> warnings =
-        FabricInit.warnings(
-            config,
-            nodes.signers().stream().map(each -> each.keys().keySet().iterator().next()).toList());
+    List<String> warnings = FabricInit.warnings(config, nodes.identities());
     warnings.addAll(ChannelWarnings.of(config, cluster.cluster().limits().requestBytes()));
     // Hosts have many names, so only ports are compared.
     Set<String> ports = frontendPorts(nodes);
@@ -94,6 +92,11 @@ public record FabricFolder(Path path, ClusterDirectory cluster, FabricFile file)
               .formatted(config.channelId(), config.endpoints(), ports));
     }
     return warnings;
+  }
+
+  /** Refuses a new channel whose blocks the faulty ones among these nodes could forge. */
+  public void requireUnforgeable(ChannelConfig config, Directory directory) throws IOException {
+    BlockTrust.require(config, nodeSet(directory).identities());
   }
 
   NodeSet nodeSet(Directory directory) throws IOException {

@@ -6,6 +6,7 @@ import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Durability;
 import dev.lockstep.fabric.config.ChannelConfig;
+import dev.lockstep.fabric.consortium.BlockTrust;
 import dev.lockstep.fabric.consortium.NodeRecord;
 import dev.lockstep.fabric.consortium.ViewPlan;
 import dev.lockstep.fabric.frontend.Frontend;
@@ -88,7 +89,7 @@ public record FabricInit(
     }
     Map<Integer, ByteString> identities = new TreeMap<>();
     signers.forEach(signer -> identities.put(identities.size(), signer.serialized()));
-    requireKnown(genesis, identities);
+    requireFit(genesis, identities);
     ClusterKeys keys = ClusterKeys.generate(orderers.size());
     ClusterConfig cluster;
     try {
@@ -123,8 +124,11 @@ public record FabricInit(
     return FabricFolder.open(path).warnings(genesis);
   }
 
-  /** Refuses a channel that lacks the organisation of one of these nodes, which would store it. */
-  static void requireKnown(List<Path> genesis, Map<Integer, ByteString> nodes) throws IOException {
+  /**
+   * Refuses a channel that lacks the organisation of one of these nodes, which would store it, or
+   * whose blocks faulty nodes could forge.
+   */
+  static void requireFit(List<Path> genesis, Map<Integer, ByteString> nodes) throws IOException {
     for (Path file : genesis) {
       ChannelConfig config = FabricFile.configOf(file, FabricFile.readBlock(file));
       for (Map.Entry<Integer, ByteString> node : nodes.entrySet()) {
@@ -137,6 +141,7 @@ public record FabricInit(
                       config.channelId()));
         }
       }
+      BlockTrust.require(config, List.copyOf(nodes.values()));
     }
   }
 
@@ -217,20 +222,10 @@ public record FabricInit(
               + ": peers will refuse its blocks, since a quorum of the nodes does not satisfy its"
               + " policy BlockValidation: "
               + refusal(config, members.subList(0, quorum)));
-    } else if (trustsTooFew(config, members, faults)) {
-      warnings.add(
-          "channel "
-              + config.channelId()
-              + ": its policy BlockValidation lets peers believe as few as "
-              + faults
-              + " node(s), so a faulty one could forge blocks; see docs/applications/fabric.md");
+    } else {
+      BlockTrust.weakness(config, signers).ifPresent(warnings::add);
     }
     return warnings;
-  }
-
-  /** Whether as few of these as may be faulty satisfy BlockValidation. */
-  static boolean trustsTooFew(ChannelConfig config, List<Identity> members, int faults) {
-    return refusal(config, members.subList(0, Math.min(faults, members.size()))) == null;
   }
 
   private static String refusal(ChannelConfig config, List<Identity> signers) {

@@ -3,11 +3,11 @@ package dev.lockstep.fabric.folder;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.block.Blocks;
 import dev.lockstep.fabric.config.ChannelConfig;
+import dev.lockstep.fabric.consortium.BlockTrust;
 import dev.lockstep.fabric.consortium.ChannelFit;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.consortium.NodeSet;
 import dev.lockstep.fabric.consortium.Outsiders;
-import dev.lockstep.fabric.msp.Identity;
 import dev.lockstep.fabric.takeover.BlockSource;
 import dev.lockstep.fabric.takeover.ChainCopy;
 import dev.lockstep.fabric.takeover.History;
@@ -19,8 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -99,12 +97,7 @@ public record MigrationCheck(FabricFolder folder, String channel, boolean sameAd
   }
 
   private static boolean isSafe(ChannelConfig config, NodeSet nodes) {
-    List<Identity> members =
-        nodes.signers().stream()
-            .map(node -> config.msps().memberOrNull(node.keys().keySet().iterator().next()))
-            .filter(Objects::nonNull)
-            .toList();
-    return !FabricInit.trustsTooFew(config, members, nodes.faults());
+    return BlockTrust.weakness(config, nodes.identities()).isEmpty();
   }
 
   /** An endpoint is a frontend if it has a node's host, and a port at which a frontend listens. */

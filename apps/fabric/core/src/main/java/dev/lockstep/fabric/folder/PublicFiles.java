@@ -67,7 +67,7 @@ public final class PublicFiles {
     }
     Map<Integer, ByteString> identities = new TreeMap<>();
     cards.forEach(card -> identities.put(card.id(), card.record().identity()));
-    FabricInit.requireKnown(genesis, identities);
+    FabricInit.requireFit(genesis, identities);
     createEmpty(out);
     List<FabricFile.Node> nodes = new ArrayList<>();
     for (NodeCard card : cards) {
