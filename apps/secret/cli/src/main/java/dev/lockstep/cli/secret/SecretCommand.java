@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /** The {@code lockstep secret} command. */
 @Command(
@@ -48,6 +50,8 @@ final class SecretCommand {
       name = "init",
       description = "Create a group for secrets, as 'lockstep init' does. 'lockstep up' starts it.")
   static final class Init extends StoredInitCommand {
+    @Spec private CommandSpec command;
+
     Init() {
       super("secret", Map.of(SecretApplication.MARK, SecretApplication.VERSION), "100000B");
     }
@@ -60,13 +64,17 @@ final class SecretCommand {
     @Override
     public Set<String> unsupportedOptions() {
       Set<String> names = super.unsupportedOptions();
-      names.addAll(List.of("--crash-only", "--open", "--no-tls"));
+      names.addAll(List.of("--crash-only", "--open", "--no-tls", "--host-list"));
       return names;
     }
 
     @Override
     protected void check(ClusterConfig cluster, Durability durability) {
       super.check(cluster, durability);
+      if (command.commandLine().getParseResult().hasMatchedOption("--host-list")) {
+        throw new IllegalArgumentException(
+            "with --host-list, this machine would have all replicas' keys and could read every secret; run 'lockstep replica-keygen' on each machine, and give their files to --join");
+      }
       if (cluster.mode() != View.Mode.BYZANTINE
           || cluster.faults() == 0
           || !cluster.tls()

@@ -32,6 +32,10 @@ class SecretCommandsTest extends GroupTest {
   @Test
   void aReaderIsGrantedRecordedAndRevokedAndEachMistakeIsOneLine() throws IOException {
     assertThat(group.refused("secret init @h --crash-only")).contains("Byzantine");
+    assertThat(
+            group.run("secret init @h --host-list 127.0.0.2,127.0.0.3,127.0.0.4,127.0.0.5").err())
+        .contains("could read every secret", "--join");
+    assertThat(group.path("h")).doesNotExist();
     assertThat(group.refused("secret init @h --no-tls")).contains("TLS");
     start("");
     group.ok("client-cert @g bob");
