@@ -67,6 +67,13 @@ class HttpTest {
             List.of(http.get("/health"), http.get("/health?exclude=NOSPACE"), http.get("/readyz")))
         .map(HttpResponse::statusCode)
         .containsExactly(503, 200, 200);
+    assertThat(http.get("/readyz/linearizable_read").body()).isEqualTo("ok\n");
+    assertThat(http.get("/livez/serializable_read?verbose").body())
+        .isEqualTo("[+]serializable_read ok\nok\n");
+    assertThat(http.get("/readyz?verbose&exclude=linearizable_read").body())
+        .contains("[+]data_corruption ok")
+        .doesNotContain("linearizable");
+    assertThat(http.get("/livez/linearizable_read").statusCode()).isEqualTo(404);
     String metrics = http.get("/metrics").body();
     assertThat(metrics)
         .contains(

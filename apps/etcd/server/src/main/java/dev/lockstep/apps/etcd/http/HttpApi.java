@@ -101,7 +101,7 @@ public final class HttpApi implements AutoCloseable {
 
   private void probe(HttpServerRequest request) {
     String path = String.valueOf(request.path());
-    if (!Set.of("/version", "/metrics", "/health", "/livez", "/readyz").contains(path)) {
+    if (!Set.of("/version", "/metrics", "/health").contains(path) && !Checks.serves(path)) {
       send(request, 404, TEXT, "Not Found\n");
     } else if (!request.method().equals(HttpMethod.GET)
         && !request.method().equals(HttpMethod.HEAD)) {
@@ -112,28 +112,38 @@ public final class HttpApi implements AutoCloseable {
       send(request, 200, "application/json", versions.encode());
     } else if (path.equals("/metrics")) {
       send(request, 200, "text/plain; version=0.0.4; charset=utf-8", probes.metrics());
+    } else if (path.equals("/health")) {
+      health(request);
     } else {
-      health(request, path);
+      check(request, path);
     }
   }
 
-  private void health(HttpServerRequest request, String path) {
-    List<String> query = List.of(Objects.requireNonNullElse(request.query(), "").split("&"));
-    boolean isHealth = path.equals("/health");
+  private void health(HttpServerRequest request) {
+    List<String> query = query(request);
     CompletableFuture<String> trouble =
-        path.equals("/livez") || query.contains("serializable=true")
+        query.contains("serializable=true")
             ? CompletableFuture.completedFuture("")
-            : probes.trouble(isHealth && !query.contains("exclude=NOSPACE"));
+            : probes.trouble(!query.contains("exclude=NOSPACE"));
     trouble.thenAccept(
         reason -> {
-          String json =
+          JsonObject json =
               new JsonObject()
                   .put("health", String.valueOf(reason.isEmpty()))
-                  .put("reason", reason)
-                  .encode();
-          String plain = (reason.isEmpty() ? "ok" : reason) + "\n";
-          send(request, reason.isEmpty() ? 200 : 503, TEXT, isHealth ? json : plain);
+                  .put("reason", reason);
+          send(request, reason.isEmpty() ? 200 : 503, TEXT, json.encode());
         });
+  }
+
+  private void check(HttpServerRequest request, String path) {
+    Checks checks = new Checks(path, query(request));
+    (checks.asksTheGroup() ? probes.trouble(false) : CompletableFuture.completedFuture(""))
+        .thenAccept(
+            reason -> send(request, reason.isEmpty() ? 200 : 503, TEXT, checks.report(reason)));
+  }
+
+  private static List<String> query(HttpServerRequest request) {
+    return List.of(Objects.requireNonNullElse(request.query(), "").split("&"));
   }
 
   private static void refuseMethod(HttpServerRequest request, String allowed) {
