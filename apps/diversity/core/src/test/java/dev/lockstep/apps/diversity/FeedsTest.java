@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.apps.diversity.feed.Feeds;
+import dev.lockstep.apps.diversity.feed.Report;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -275,10 +277,12 @@ class FeedsTest {
   void eachKindOfStaleFeedIsRefused() throws IOException {
     String nvd = Samples.nvd(0, 1, Samples.cve("CVE-2024-0009", "2024-05-01", "v:p", "1", ""));
     for (String text : List.of(nvd, Samples.kev("CVE-2024-0009", "2024-05-01"))) {
-      samples.feed("x.json", text.replace("2024-07-01", "2024-06-24"));
+      // A current KEV catalog may have had no change for a month.
+      int allowed = text.equals(nvd) ? 7 : 37;
+      samples.feed("x.json", text.replace("2024-07-01", "" + Samples.TODAY.minusDays(allowed)));
       samples.read();
-      samples.feed("x.json", text.replace("2024-07-01", "2024-06-23"));
-      assertRefused("x.json is stale", "2024-06-23, 8 days");
+      samples.feed("x.json", text.replace("2024-07-01", "" + Samples.TODAY.minusDays(allowed + 1)));
+      assertRefused("x.json is stale", ", " + (allowed + 1) + " days");
       samples.feed("x.json", text.replace("2024-07-01", "2034-07-01"));
       assertRefused("x.json", "today or earlier");
     }
@@ -368,5 +372,43 @@ class FeedsTest {
       }
     }
     assertThat(samples.read().warnings()).anyMatch(each -> each.contains("before 2021"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "freebsd:freebsd, 14.3-p14, FreeBSD, FreeBSD, 14.3-RELEASE, p15, unknown, AFFECTED",
+    "freebsd:freebsd, 14.3-p15, FreeBSD, FreeBSD, 14.3-RELEASE, p15, unknown, LATER",
+    "freebsd:freebsd, 13.5-p1, FreeBSD, FreeBSD, 14.3-RELEASE, p15, unknown, UNDECIDED",
+    "freebsd:freebsd, 13.5-p1, FreeBSD, FreeBSD, 14.3-RELEASE, p15, unaffected, ",
+    "freebsd:freebsd, 15.0-p1, FreeBSD, FreeBSD, 14.3-RELEASE, p15, affected, UNDECIDED",
+    "freebsd:freebsd, 14, FreeBSD, FreeBSD, 14.3-RELEASE, p15, unknown, VAGUE",
+    "oracle:solaris, 11.4, Oracle Corporation, Oracle Solaris, 11, latest, unknown, UNDECIDED",
+    "microsoft:windows_10_22h2, 10.0.1, Microsoft, Windows 10 Version 22H2, 10, 10.0.2, unknown, AFFECTED",
+    "microsoft:windows_10_22h2, 10.0.1, Microsoft, Windows 11 Version 22H2, 10, 10.0.2, unknown, "
+  })
+  void aRecordThatNvdHasNotAnalyzedCountsByItsAuthorsWords(
+      String cpe,
+      String version,
+      String vendor,
+      String product,
+      String first,
+      String bound,
+      String others,
+      Report.Match expected)
+      throws IOException {
+    samples.pool(
+        "images: [{id: a, built: 2024-01-01, parts: [{ecosystem: A}, {cpe: '%s', version: '%s'}]}]"
+            .formatted(cpe, version));
+    String record =
+        "{'cve':{'id':'CVE-2024-0009','published':'2024-05-01T10:00:00.000','affected':[{'affectedData':[{'vendor':'%s','product':'%s','defaultStatus':'%s','versions':[{'version':'%s','lessThan':'%s','status':'affected'}]}]}]}}"
+            .formatted(vendor, product, others, first, bound);
+    String silent = "{'cve':{'id':'CVE-2024-0010','published':'2024-05-01T10:00:00.000'}}";
+    samples.feed("nvd.json", Samples.nvd(0, 2, record, silent));
+    Feeds feeds = samples.read();
+    assertThat(feeds.flaws())
+        .filteredOn(flaw -> flaw.id().equals("CVE-2024-0009"))
+        .map(flaw -> flaw.reports().iterator().next().match())
+        .isEqualTo(Stream.ofNullable(expected).toList());
+    assertThat(feeds.warnings()).contains("NVD records that name no product: 1");
   }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -34,7 +35,7 @@ final class Catalog {
   }
 
   private final Map<String, Flaw> flaws = new HashMap<>();
-  private final Map<String, List<Use>> products = new HashMap<>();
+  private final Map<String, List<Use>> products = new TreeMap<>();
 
   /** The keys have no version. */
   private final Map<Part.OsvPackage, List<Use>> packages = new HashMap<>();
@@ -42,6 +43,7 @@ final class Catalog {
   private final Set<String> ecosystems = new TreeSet<>();
   private final Set<String> packageVersions = new HashSet<>();
   private final Set<Part> matched = new HashSet<>();
+  private int recordsWithoutProduct;
 
   Catalog(Pool pool) {
     Set<Part> common = pool.commonParts();
@@ -75,8 +77,18 @@ final class Catalog {
     return ecosystems;
   }
 
-  boolean hasProducts() {
-    return !products.isEmpty();
+  /** The CPE products that the pool names. */
+  Set<String> products() {
+    return products.keySet();
+  }
+
+  void noteRecordWithoutProduct() {
+    recordsWithoutProduct++;
+  }
+
+  /** NVD records that may be about any software. */
+  int recordsWithoutProduct() {
+    return recordsWithoutProduct;
   }
 
   /** The versions that the pool states for any package. */

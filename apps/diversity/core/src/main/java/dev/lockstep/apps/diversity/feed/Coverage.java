@@ -27,6 +27,9 @@ final class Coverage {
   /** The file of this year also holds all earlier records. */
   private static final int FIRST_NVD_YEAR = 2002;
 
+  /** KEV's date moves only when the catalog changes, which has paused for up to four weeks. */
+  private static final int KEV_PAUSE_DAYS = 30;
+
   private static final Pattern YEARLY = Pattern.compile("nvdcve-2\\.0-(20\\d\\d)\\D");
 
   private final SortedSet<Integer> years = new TreeSet<>();
@@ -79,9 +82,9 @@ final class Coverage {
       requireCurrent(newest, "the newest 'modified' for " + ecosystem);
     }
     if (kev != null) {
-      requireCurrent(kev, "dateReleased");
+      requireCurrent(kev, "dateReleased", KEV_PAUSE_DAYS);
     }
-    if (pages.isEmpty() && catalog.hasProducts()) {
+    if (pages.isEmpty() && !catalog.products().isEmpty()) {
       throw new FeedException(folder + " has no NVD file, but the pool names CPE products");
     }
     checkPages();
@@ -146,11 +149,15 @@ final class Coverage {
   }
 
   private void requireCurrent(Dated feed, String field) throws FeedException {
+    requireCurrent(feed, field, 0);
+  }
+
+  private void requireCurrent(Dated feed, String field, int pauseDays) throws FeedException {
     long age = ChronoUnit.DAYS.between(feed.date(), day);
-    if (age > maxAgeDays) {
+    if (age - pauseDays > maxAgeDays) {
       throw new FeedException(
           "%s is stale: %s is %s, %d days before %s. Download it again; --max-feed-age allows %d days"
-              .formatted(feed.file(), field, feed.date(), age, day, maxAgeDays));
+              .formatted(feed.file(), field, feed.date(), age, day, (long) maxAgeDays + pauseDays));
     }
   }
 }

@@ -5,6 +5,7 @@ import dev.lockstep.apps.diversity.pool.Value;
 import dev.lockstep.apps.diversity.version.ProductVersion;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -52,12 +53,25 @@ final class CpeMatches {
             .ifPresent(bounds::add);
       }
     }
-    // One bound that excludes the version decides, and one that cannot tell leaves it in doubt.
+    return combined(bounds).orElse(version.equals(ANY) ? same() : overlap());
+  }
+
+  /** For a range that includes its first version. */
+  Match between(String first, String last, boolean includesLast) {
+    return combined(EnumSet.of(start(listed(first), true), end(listed(last), includesLast)))
+        .orElseThrow();
+  }
+
+  Match exactly(String version) {
+    return named(version, ANY);
+  }
+
+  /** One bound that excludes the version decides, and one that cannot tell leaves it in doubt. */
+  private static Optional<Match> combined(Set<Match> bounds) {
     return List.of(Match.UNRELATED, Match.LATER, Match.UNDECIDED, Match.VAGUE, Match.AFFECTED)
         .stream()
         .filter(bounds::contains)
-        .findFirst()
-        .orElse(version.equals(ANY) ? same() : overlap());
+        .findFirst();
   }
 
   private ProductVersion listed(String version) {
@@ -119,7 +133,7 @@ final class CpeMatches {
   }
 
   /** One of the two versions is less exact than the other. */
-  private Match overlap() {
+  Match overlap() {
     return isSeries ? Match.VAGUE : Match.UNDECIDED;
   }
 

@@ -73,6 +73,9 @@ public record Feeds(List<Flaw> flaws, List<String> warnings, int skipped) {
     if (osv.withoutPackages() > 0) {
       warnings.add("OSV records that name nothing as affected: " + osv.withoutPackages());
     }
+    if (catalog.recordsWithoutProduct() > 0 && !catalog.products().isEmpty()) {
+      warnings.add("NVD records that name no product: " + catalog.recordsWithoutProduct());
+    }
     coverage.warning().ifPresent(warnings::add);
     if (!coverage.hasKev()) {
       warnings.add(folder + " has no KEV catalog, so no flaw counts as exploited");

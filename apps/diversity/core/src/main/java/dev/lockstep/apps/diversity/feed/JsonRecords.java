@@ -56,6 +56,8 @@ final class JsonRecords {
               cvssMetricV31 cvssMetricV30 cvssMetricV40 cvssMetricV2 cvssData baseScore
               configurations nodes cpeMatch vulnerable criteria versionStartIncluding
               versionStartExcluding versionEndIncluding versionEndExcluding
+              affectedData vendor product cpes defaultStatus version lessThan lessThanOrEqual
+              status changes
               dateReleased count cveID dateAdded"""
                   .split("\\s+")));
 
@@ -188,9 +190,12 @@ final class JsonRecords {
 
   private JsonNode readVersions() throws IOException {
     Set<String> needed = new HashSet<>();
+    ArrayNode array = NODES.arrayNode();
     if (parser.currentToken() == JsonToken.START_ARRAY) {
       while (parser.nextToken() != JsonToken.END_ARRAY) {
-        if (parser.currentToken() == JsonToken.VALUE_STRING
+        if (parser.currentToken() == JsonToken.START_OBJECT) {
+          array.add(readValue());
+        } else if (parser.currentToken() == JsonToken.VALUE_STRING
             && handler.needsVersion(parser.getText())) {
           needed.add(parser.getText());
         }
@@ -198,7 +203,6 @@ final class JsonRecords {
       }
     }
     parser.skipChildren();
-    ArrayNode array = NODES.arrayNode();
     needed.forEach(array::add);
     return array;
   }

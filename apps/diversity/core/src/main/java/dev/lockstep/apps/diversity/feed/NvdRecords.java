@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
@@ -58,7 +59,11 @@ final class NvdRecords {
                 .ifPresent(score -> flaw.add(new Rating(source, score, published)));
           }
         });
-    for (Value configuration : cve.get("configurations").list()) {
+    List<Value> configurations = cve.get("configurations").list();
+    if (configurations.isEmpty()) {
+      readStatements(cve, flaw, published);
+    }
+    for (Value configuration : configurations) {
       for (Value node : configuration.get("nodes").list()) {
         for (Value match : node.get("cpeMatch").list()) {
           odd.orSkip(() -> match(match, flaw, published));
@@ -68,20 +73,42 @@ final class NvdRecords {
     return published;
   }
 
+  private void readStatements(Value cve, Flaw flaw, LocalDate published) {
+    boolean namesProduct = false;
+    for (Value source : cve.get("affected").list()) {
+      for (Value entry : source.get("affectedData").list()) {
+        VendorStatement statement = new VendorStatement(entry);
+        namesProduct |= statement.namesAnything();
+        for (String product : catalog.products()) {
+          if (statement.names(product)) {
+            report(product, statement::match, flaw, published);
+          }
+        }
+      }
+    }
+    if (!namesProduct) {
+      catalog.noteRecordWithoutProduct();
+    }
+  }
+
   private void match(Value cpeMatch, Flaw flaw, LocalDate published) {
     if (!odd.orElse(cpeMatch.get("vulnerable")::flag, true)) {
       return;
     }
     List<String> name = fields(cpeMatch.get("criteria"));
     String product = (name.get(3) + ":" + name.get(4)).toLowerCase(Locale.ROOT);
+    report(product, own -> own.match(name.get(5), name.get(6), cpeMatch), flaw, published);
+  }
+
+  private void report(
+      String product, Function<CpeMatches, Report.Match> judge, Flaw flaw, LocalDate published) {
     for (Catalog.Use use : catalog.usesOf(product)) {
       String version = use.part().version();
       Report.Match match =
           version == null
               ? Report.Match.VAGUE
               : odd.orElse(
-                  () -> new CpeMatches(product, version).match(name.get(5), name.get(6), cpeMatch),
-                  Report.Match.UNDECIDED);
+                  () -> judge.apply(new CpeMatches(product, version)), Report.Match.UNDECIDED);
       if (match != Report.Match.UNRELATED) {
         catalog.noteMatch(use.part());
         flaw.add(use.report(published, Fix.UNTRACKED, match, false));
