@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.commons.csv.CSVException;
@@ -88,8 +89,10 @@ final class DelimitedReader<T> implements RecordReader<T> {
     boolean spaced = trim == null;
     IntSummaryStatistics widths = new IntSummaryStatistics();
     boolean allEndEmpty = true;
+    int named = 2;
     boolean escaped = false;
     boolean headed = false;
+    UnaryOperator<List<String>> columns = UnaryOperator.identity();
     while (true) {
       long line = skippedLines + parser.getCurrentLineNumber() + 1;
       text.beginRecord(line);
@@ -104,7 +107,7 @@ final class DelimitedReader<T> implements RecordReader<T> {
         return remarks;
       }
       CSVRecord row = rows.next();
-      List<String> cells = cells(row);
+      List<String> cells = cells(row, named);
       for (String cell : cells) {
         text.check(line, cell);
       }
@@ -116,23 +119,34 @@ final class DelimitedReader<T> implements RecordReader<T> {
       spaced &= cells.size() > 1 && cells.get(1).startsWith(" ");
       boolean awaitsHeader = isFirst ? !Boolean.FALSE.equals(header) : header == null && !headed;
       if (awaitsHeader && FormulaEscape.isHeader(type, cells)) {
-        checkHeader(line, names(cells).stream().map(FormulaEscape::unescape).toList(), isFirst);
-        escaped = true;
         headed = true;
+        columns =
+            columns(
+                line,
+                names(cells).stream().map(FormulaEscape::unescape).toList(),
+                isFirst,
+                remarks);
+        escaped = true;
         remarks.add(
             "Line "
                 + line
                 + " is the header of an export with escaped cells, so leading apostrophes are removed.");
-      } else if (header == null && isHeader(type, cells)) {
-        checkHeader(line, cells, isFirst);
+      } else if ((header == null || (isFirst && header)) && isHeader(type, cells)) {
+        if (header == null) {
+          remarks.add("Line " + line + " was skipped as a header (--no-header loads it).");
+        }
         headed = true;
-        remarks.add("Line " + line + " was skipped as a header (--no-header loads it).");
+        columns = columns(line, names(cells), isFirst, remarks);
+        named = type.namedColumns(cells);
       } else if (!(isFirst && Boolean.TRUE.equals(header))) {
         widths.accept(row.size());
         allEndEmpty &= row.get(row.size() - 1) == null;
         if (!sink.accept(
             line,
-            record(line, escaped ? cells.stream().map(FormulaEscape::unescape).toList() : cells))) {
+            record(
+                line,
+                escaped ? cells.stream().map(FormulaEscape::unescape).toList() : cells,
+                columns))) {
           return remarks;
         }
       }
@@ -149,7 +163,8 @@ final class DelimitedReader<T> implements RecordReader<T> {
         .toList();
   }
 
-  private void checkHeader(long line, List<String> cells, boolean isFirst)
+  private UnaryOperator<List<String>> columns(
+      long line, List<String> names, boolean isFirst, List<String> remarks)
       throws BadRecordException {
     if (!isFirst) {
       throw new BadRecordException(
@@ -157,16 +172,17 @@ final class DelimitedReader<T> implements RecordReader<T> {
           "this looks like a header, but other rows come before it; remove them or it, or give"
               + " --header or --no-header to load this row as data");
     }
-    if (!names(cells).get(0).equals(type.header().get(0))) {
-      throw new BadRecordException(
-          line, "the columns must be in the order " + String.join(", ", type.header()));
+    try {
+      return type.columns(names, remarks::add);
+    } catch (IllegalArgumentException e) {
+      throw new BadRecordException(line, String.valueOf(e.getMessage()));
     }
-    record(line, cells);
   }
 
-  private T record(long line, List<String> cells) throws BadRecordException {
+  private T record(long line, List<String> cells, UnaryOperator<List<String>> columns)
+      throws BadRecordException {
     try {
-      return type.fromRow(cells, delimiterName());
+      return type.fromRow(columns.apply(cells), delimiterName());
     } catch (IllegalArgumentException e) {
       throw new BadRecordException(line, String.valueOf(e.getMessage()));
     }
@@ -187,9 +203,10 @@ final class DelimitedReader<T> implements RecordReader<T> {
     }
   }
 
-  private List<String> cells(CSVRecord row) {
+  /** Leaves out the padding, but none of the named columns. */
+  private List<String> cells(CSVRecord row, int named) {
     int size = row.size();
-    while (padded && size > 2 && row.get(size - 1) == null) {
+    while (padded && size > named && row.get(size - 1) == null) {
       size--;
     }
     List<String> cells = new ArrayList<>(size);

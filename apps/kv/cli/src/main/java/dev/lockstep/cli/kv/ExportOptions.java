@@ -27,6 +27,16 @@ final class ExportOptions {
           "Write CSV and TSV cells as they are. By default an apostrophe, which 'load' removes, keeps a spreadsheet from evaluating a cell as a formula.")
   private boolean raw;
 
+  @Option(
+      names = "--allow-changes",
+      description =
+          "Do not fail if the data changes meanwhile. The file may then mix several moments.")
+  private boolean allowsChanges;
+
+  boolean allowsChanges() {
+    return allowsChanges;
+  }
+
   boolean isRaw() {
     return raw;
   }

@@ -234,14 +234,11 @@ final class KvCommand extends ServiceCommand {
       name = "export",
       description = {
         "Write all keys and values to a file that 'load' reads.",
-        "Only JSON Lines holds bytes that are not text. Concurrent writes may be included in part."
+        "Only JSON Lines holds bytes that are not text. It fails if the data changes meanwhile."
       },
       mixinStandardHelpOptions = true)
   int export(@Mixin ExportOptions options) throws IOException, InterruptedException {
-    return export(
-        options,
-        new KvRecords(),
-        (invoker, out) -> KvRecords.export(new KeyValueStore(invoker), out));
+    return export(options, new KvRecords(), KvRecords::export);
   }
 
   @Override

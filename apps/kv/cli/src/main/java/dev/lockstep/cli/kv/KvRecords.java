@@ -1,6 +1,8 @@
 package dev.lockstep.cli.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.lockstep.api.Invoker;
+import dev.lockstep.cli.RoutingClient;
 import dev.lockstep.cli.Text;
 import dev.lockstep.services.kv.KeyValueService;
 import dev.lockstep.services.kv.KeyValueStore;
@@ -9,10 +11,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /** The entries of the key-value store in files. */
@@ -34,6 +39,36 @@ final class KvRecords implements RecordType<KvRecords.Pair> {
   @Override
   public boolean isHeader(List<String> cells) {
     return cells.containsAll(header());
+  }
+
+  @Override
+  public UnaryOperator<List<String>> columns(List<String> names, Consumer<String> remarks) {
+    for (String name : header()) {
+      if (Collections.frequency(names, name) > 1) {
+        throw new IllegalArgumentException("the header has two columns named " + name);
+      }
+    }
+    List<String> others =
+        names.stream().filter(name -> !name.isEmpty() && !header().contains(name)).toList();
+    if (!others.isEmpty()) {
+      remarks.accept(
+          "These columns are not loaded: " + Text.printable(String.join(", ", others)) + ".");
+    }
+    int key = names.indexOf("key");
+    int value = names.indexOf("value");
+    return cells -> {
+      // In a row that does not fit the header, a missing quote may have shifted the cells.
+      if (names.size() > 2 && cells.size() != names.size()) {
+        throw new IllegalArgumentException(
+            "the header has %d columns, but this row has %d".formatted(names.size(), cells.size()));
+      }
+      return cells.size() == names.size() ? List.of(cells.get(key), cells.get(value)) : cells;
+    };
+  }
+
+  @Override
+  public int namedColumns(List<String> header) {
+    return header.size();
   }
 
   @Override
@@ -102,7 +137,8 @@ final class KvRecords implements RecordType<KvRecords.Pair> {
   }
 
   /** Writes all entries in the order of their keys. */
-  static void export(KeyValueStore store, ExportFile out) throws IOException {
+  static void export(Invoker invoker, StateReading out) throws IOException {
+    KeyValueStore store = new KeyValueStore(invoker);
     out.expect(store.count(Optional.empty(), Optional.empty()));
     Optional<byte[]> next = Optional.empty();
     do {
@@ -111,8 +147,12 @@ final class KvRecords implements RecordType<KvRecords.Pair> {
         Map<String, Object> fields = new LinkedHashMap<>();
         put(fields, "key", entry.key());
         put(fields, "value", entry.value());
-        out.write(fields);
+        out.add(fields);
+        out.note(entry.version());
         out.advance();
+      }
+      if (next.isEmpty() && page.next().isEmpty() && !(invoker instanceof RoutingClient)) {
+        out.markAsOneCall();
       }
       next = page.next();
     } while (next.isPresent());

@@ -303,7 +303,7 @@ final class MapCommand extends ServiceCommand {
       name = "export",
       description = {
         "Write all tables to a file that 'load' reads.",
-        "Only JSON Lines holds empty tables. Concurrent writes may be included in part."
+        "Only JSON Lines holds empty tables. It fails if the data changes meanwhile."
       },
       mixinStandardHelpOptions = true)
   int export(@Mixin ExportOptions options) throws IOException, InterruptedException {

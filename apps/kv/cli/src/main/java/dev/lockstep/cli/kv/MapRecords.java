@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /** The tables of the map of lists in files. */
@@ -43,6 +45,14 @@ final class MapRecords implements RecordType<MapRecords.Append> {
     return cells.contains("table")
         && cells.stream().anyMatch(MapRecords::isEntryColumn)
         && (cells.get(0).equals("table") || isEntryColumn(cells.get(0)));
+  }
+
+  @Override
+  public UnaryOperator<List<String>> columns(List<String> names, Consumer<String> remarks) {
+    if (!names.get(0).equals("table")) {
+      throw new IllegalArgumentException("the columns must be in the order table, entry");
+    }
+    return UnaryOperator.identity();
   }
 
   private static boolean isEntryColumn(String name) {
@@ -122,17 +132,17 @@ final class MapRecords implements RecordType<MapRecords.Append> {
   }
 
   /** Writes all tables in the order of their names, one record per entry. */
-  static void export(BftMapList map, ExportFile out) throws IOException {
+  static void export(BftMapList map, StateReading out) throws IOException {
     out.expect(map.size());
     for (String table : map.keySet()) {
       long written = 0;
       Optional<BftMapList.Part> part = map.entries(table, 0, ENTRIES_PER_READ);
       if (part.isPresent() && part.get().total() == 0) {
-        out.write(Json.fields("table", table, "entries", List.of()));
+        out.add(Json.fields("table", table, "entries", List.of()));
       }
       while (part.isPresent() && !part.get().entries().isEmpty()) {
         for (String entry : part.get().entries()) {
-          out.write(Json.fields("table", table, "entry", entry));
+          out.add(Json.fields("table", table, "entry", entry));
           written++;
         }
         part =

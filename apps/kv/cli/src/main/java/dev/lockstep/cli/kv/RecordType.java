@@ -3,6 +3,8 @@ package dev.lockstep.cli.kv;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -16,6 +18,19 @@ interface RecordType<T> {
 
   /** Whether these cells, stripped and in lower case, are column names. */
   boolean isHeader(List<String> cells);
+
+  /**
+   * Returns what picks a record's cells from each row below this header.
+   *
+   * @param names the cells of the header, stripped and in lower case
+   * @param remarks is told of columns that are left out
+   */
+  UnaryOperator<List<String>> columns(List<String> names, Consumer<String> remarks);
+
+  /** How many cells of a row below this header count even if they are empty. */
+  default int namedColumns(List<String> header) {
+    return header().size();
+  }
 
   /** From a row of CSV or TSV, without the empty cells that pad it beyond two columns. */
   T fromRow(List<String> cells, String delimiterName);

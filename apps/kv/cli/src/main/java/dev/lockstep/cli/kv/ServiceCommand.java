@@ -192,7 +192,7 @@ abstract class ServiceCommand implements Callable<Integer> {
   /** Writes the records of a service. */
   @FunctionalInterface
   interface Exporter {
-    void export(Invoker invoker, ExportFile out) throws IOException;
+    void export(Invoker invoker, StateReading out) throws IOException;
   }
 
   final int export(ExportOptions options, RecordType<?> type, Exporter exporter)
@@ -201,7 +201,13 @@ abstract class ServiceCommand implements Callable<Integer> {
         invoker -> {
           long records;
           try (ExportFile file = new ExportFile(options, type, progressOrNull())) {
-            exporter.export(invoker, file);
+            StateReading first = new StateReading(file);
+            exporter.export(invoker, first);
+            if (!options.allowsChanges() && !first.isOneCall()) {
+              StateReading second = new StateReading(null);
+              exporter.export(invoker, second);
+              first.requireSameAs(second);
+            }
             records = file.commit();
             if (file.isEscaped()) {
               err()

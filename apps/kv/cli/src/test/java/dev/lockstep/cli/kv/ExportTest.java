@@ -2,6 +2,7 @@ package dev.lockstep.cli.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.api.Invoker;
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.Text;
 import dev.lockstep.cli.cluster.Connector;
@@ -12,6 +13,7 @@ import dev.lockstep.services.map.MapListService;
 import dev.lockstep.testkit.LocalCluster;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -150,6 +152,34 @@ class ExportTest {
       Files.writeString(folder.resolve("plain.tsv"), "no\ntabs\n");
       assertThat(run(MapCommand::new, cluster, "load", "plain.tsv")).startsWith("0");
       assertThat(map.get("plain")).containsExactly("no", "tabs");
+    }
+  }
+
+  @Test
+  void anExportThatWouldMixTwoMomentsFails() throws Exception {
+    try (LocalCluster<KeyValueService> cluster = LocalCluster.of(1, 0, KeyValueService::new)) {
+      KeyValueStore store = new KeyValueStore(cluster.client());
+      for (byte key = 0; key < 30; key++) {
+        store.put(new byte[] {key}, new byte[90_000]);
+      }
+      Invoker real = cluster.client();
+      // Another client writes the first key again after each call.
+      Invoker disturbed =
+          (Invoker)
+              Proxy.newProxyInstance(
+                  Invoker.class.getClassLoader(),
+                  new Class<?>[] {Invoker.class},
+                  (proxy, method, arguments) -> {
+                    Object result = method.invoke(real, arguments);
+                    store.put(new byte[] {0}, new byte[1]);
+                    return result;
+                  });
+      Function<Connector, ServiceCommand> kv =
+          any -> new KvCommand((directory, timeout) -> Connector.of(disturbed, () -> {}));
+      assertThat(run(kv, cluster, "export", "f.jsonl")).startsWith("1 ").contains("changed");
+      assertThat(folder).isEmptyDirectory();
+      assertThat(run(kv, cluster, "export", "f.jsonl", "--allow-changes")).isEqualTo("0 ");
+      assertThat(run(KvCommand::new, cluster, "export", "quiet.jsonl")).isEqualTo("0 ");
     }
   }
 }
