@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.cli.fixtures.GroupTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -53,5 +54,25 @@ class BackupSeriesTest extends GroupTest {
     Files.writeString(group.path("all/latest"), "mine");
     assertThat(group.refused("backup @g/replica-0 @all --keep 1")).contains("is not a link");
     assertThat(group.path("all/latest")).hasContent("mine");
+  }
+
+  @Test
+  void theOldestMakesRoomBeforeTheCopyButTheLatestStays() throws Exception {
+    startOne("");
+    for (int i = 0; i < 3; i++) {
+      group.ok("backup @g/replica-0 @all --keep 3");
+    }
+    Path latest = group.path("all/latest").toRealPath();
+    // The copy fails, as on a full volume.
+    Files.writeString(
+        group.path("g/replica-0/data/log-0000000001.seg"),
+        "x".repeat(300),
+        StandardOpenOption.WRITE);
+    for (int keep : List.of(3, 3, 1)) {
+      group.refused("backup @g/replica-0 @all --keep " + keep);
+      assertThat(group.path("all").toFile().list())
+          .contains("latest", "" + latest.getFileName())
+          .hasSize(Math.max(2, keep));
+    }
   }
 }

@@ -31,6 +31,8 @@ public final class DurableFile {
       DurableMove.replace(temporary, file);
     } catch (FileSystemException e) {
       throw inTermsOf(file, e);
+    } catch (IOException e) {
+      throw new IOException(file + ": " + e.getMessage(), e);
     } finally {
       if (Files.isRegularFile(temporary)) {
         Files.delete(temporary);

@@ -174,7 +174,7 @@ final class StoredState implements Recoverable {
           own.writeTo(bytes);
           service.restore(new ByteArrayInputStream(bytes.toByteArray()));
         } catch (IOException e) {
-          throw new UncheckedIOException("the service cannot restore its own snapshot", e);
+          throw new UncheckedIOException("the service cannot restore its own snapshot: " + e, e);
         }
       }
       return true;

@@ -159,7 +159,8 @@ public record CarriedValues(List<Value> values) {
         }
       }
     } catch (DecodeException e) {
-      throw new LogException("the checkpoint in " + state + " cannot be read", e);
+      throw new LogException(
+          "the checkpoint in " + state + " cannot be read: " + e.getMessage(), e);
     }
     new LogReader(state, views.first().codecLimits())
         .read(

@@ -85,7 +85,8 @@ public record CheckpointManifest(
       return CheckpointHead.manifest(new Checkpoint(instance, head, totalBytes, pieces), pieceSize)
           .hash();
     } catch (DecodeException e) {
-      throw new LogException("the checkpoint at instance " + instance + " cannot be read", e);
+      throw new LogException(
+          "the checkpoint at instance " + instance + " cannot be read: " + e.getMessage(), e);
     }
   }
 

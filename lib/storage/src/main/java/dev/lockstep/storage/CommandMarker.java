@@ -64,7 +64,8 @@ public final class CommandMarker {
             StandardOpenOption.READ,
             StandardOpenOption.WRITE)) {
       // Written first, so that a full disk fails here and not in a page fault.
-      new Disk.ChannelFile(file).write(ByteBuffer.allocate(BYTES).putInt(0, VERSION), 0);
+      new Disk.ChannelFile(directory.resolve(FILE), file)
+          .write(ByteBuffer.allocate(BYTES).putInt(0, VERSION), 0);
       return new CommandMarker(file.map(FileChannel.MapMode.READ_WRITE, 0, BYTES));
     }
   }

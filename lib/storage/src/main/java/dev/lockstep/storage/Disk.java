@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -21,23 +22,21 @@ interface Disk {
   /** A new file for writing and reading; one that is there is emptied. */
   default DiskFile create(Path path) throws IOException {
     return new ChannelFile(
-        FileChannel.open(
-            path,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.READ));
+        path,
+        StandardOpenOption.CREATE,
+        StandardOpenOption.TRUNCATE_EXISTING,
+        StandardOpenOption.WRITE,
+        StandardOpenOption.READ);
   }
 
   /** A file that is there, for writing and reading. */
   default DiskFile open(Path path) throws IOException {
-    return new ChannelFile(
-        FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.READ));
+    return new ChannelFile(path, StandardOpenOption.WRITE, StandardOpenOption.READ);
   }
 
   /** A file that is there, for reading. */
   default DiskFile openReadOnly(Path path) throws IOException {
-    return new ChannelFile(FileChannel.open(path, StandardOpenOption.READ));
+    return new ChannelFile(path, StandardOpenOption.READ);
   }
 
   /** Renames in one step, over a file that is there. */
@@ -99,37 +98,65 @@ interface Disk {
 
   /** A file of the operating system. */
   final class ChannelFile implements DiskFile {
+    private final Path path;
     private final FileChannel channel;
 
-    ChannelFile(FileChannel channel) {
+    ChannelFile(Path path, OpenOption... options) throws IOException {
+      this(path, FileChannel.open(path, options));
+    }
+
+    ChannelFile(Path path, FileChannel channel) {
+      this.path = path;
       this.channel = channel;
+    }
+
+    /**
+     * Adds the path to a failure that has only the system's words, as in "No space left on device".
+     * Subclasses stay as they are, because callers tell a closed channel by its class.
+     */
+    private IOException named(IOException failure) {
+      return failure.getClass() == IOException.class
+          ? new IOException(path + ": " + failure.getMessage(), failure)
+          : failure;
     }
 
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
-      long at = position;
-      while (source.hasRemaining()) {
-        at += channel.write(source, at);
+      try {
+        long at = position;
+        while (source.hasRemaining()) {
+          at += channel.write(source, at);
+        }
+      } catch (IOException e) {
+        throw named(e);
       }
     }
 
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
-      int total = 0;
-      while (target.hasRemaining()) {
-        int count = channel.read(target, position + total);
-        if (count < 0) {
-          break;
+      try {
+        int total = 0;
+        while (target.hasRemaining()) {
+          int count = channel.read(target, position + total);
+          if (count < 0) {
+            break;
+          }
+          total += count;
         }
-        total += count;
+        return total;
+      } catch (IOException e) {
+        throw named(e);
       }
-      return total;
     }
 
     @Override
     public void force() throws IOException {
-      // fdatasync: it also writes the length when that changed, but not the times.
-      channel.force(false);
+      try {
+        // fdatasync: it also writes the length when that changed, but not the times.
+        channel.force(false);
+      } catch (IOException e) {
+        throw named(e);
+      }
     }
 
     @Override
@@ -139,7 +166,11 @@ interface Disk {
 
     @Override
     public void truncate(long size) throws IOException {
-      channel.truncate(size);
+      try {
+        channel.truncate(size);
+      } catch (IOException e) {
+        throw named(e);
+      }
     }
 
     @Override

@@ -492,7 +492,8 @@ public final class StateCopy {
       unwritten = 0;
       synchronized (failures) {
         if (!failures.isEmpty()) {
-          throw new LogException("the copy cannot be written", failures.get(0));
+          throw new LogException(
+              "the copy cannot be written: " + failures.get(0).getMessage(), failures.get(0));
         }
       }
     }

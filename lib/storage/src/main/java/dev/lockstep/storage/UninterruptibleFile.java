@@ -30,7 +30,7 @@ final class UninterruptibleFile implements DiskFile {
         isWritable
             ? Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE)
             : Set.of(StandardOpenOption.READ);
-    file = new Disk.ChannelFile(FileChannel.open(path, options));
+    file = new Disk.ChannelFile(path, FileChannel.open(path, options));
   }
 
   private long use(Use use) throws IOException {
@@ -39,7 +39,7 @@ final class UninterruptibleFile implements DiskFile {
     } catch (ClosedByInterruptException e) {
       Thread.interrupted();
       try {
-        file = new Disk.ChannelFile(FileChannel.open(path, options));
+        file = new Disk.ChannelFile(path, FileChannel.open(path, options));
         return use(use);
       } finally {
         Thread.currentThread().interrupt();

@@ -1,8 +1,11 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.crypto.DurableMove;
+import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -35,7 +38,10 @@ public final class PendingFile implements AutoCloseable {
     this.force = force;
     temporary = Files.createTempFile(folder, ".export-", ".tmp");
     temporary.toFile().deleteOnExit();
-    out = Files.newBufferedWriter(temporary);
+    out =
+        new BufferedWriter(
+            new OutputStreamWriter(
+                new NamedOutput(temporary, file), StandardCharsets.UTF_8.newEncoder()));
   }
 
   /** Writes UTF-8. */

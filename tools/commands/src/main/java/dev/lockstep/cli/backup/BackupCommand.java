@@ -87,7 +87,7 @@ public final class BackupCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     ReplicaDirectory replica = ReplicaDirectory.openWithoutKeys(folder);
     if (keep == null) {
-      backUp(replica);
+      backUp(replica, Optional.empty());
       return 0;
     } else if (keep < 1) {
       throw new IOException("--keep is " + keep + " but must be at least 1");
@@ -95,12 +95,12 @@ public final class BackupCommand implements Callable<Integer> {
     BackupSeries series = new BackupSeries(target);
     target = series.next(Instant.now());
     requiresRecent = true;
-    backUp(replica);
+    backUp(replica, Optional.of(series));
     series.add(target, keep, this::warn);
     return 0;
   }
 
-  private void backUp(ReplicaDirectory replica) throws IOException {
+  private void backUp(ReplicaDirectory replica, Optional<BackupSeries> series) throws IOException {
     LocalReplica source = new LocalReplica(replica);
     ClusterConfig cluster = replica.cluster();
     Path data = LogCommand.data(replica);
@@ -116,6 +116,9 @@ public final class BackupCommand implements Callable<Integer> {
       Path work = out.begin(cluster);
       out.requireNoWorse(found, source);
       recency = GroupPosition.ask(source);
+      if (series.isPresent() && recency.isKnown() && !found.isFound()) {
+        series.get().makeRoom(cluster.clusterDigest(), keep);
+      }
       if (!skipsVouchers && source.checkpoint() > 0) {
         request.send(views.newest(), spec.commandLine().getErr());
       }
@@ -194,8 +197,8 @@ public final class BackupCommand implements Callable<Integer> {
       LastBackup.write(data, began);
     } catch (IOException e) {
       warn(
-          "%s cannot be written, so the replica's metrics do not show this backup"
-              .formatted(data.resolve(LastBackup.FILE)));
+          "%s cannot be written (%s), so the replica's metrics do not show this backup"
+              .formatted(data.resolve(LastBackup.FILE), e));
     }
   }
 

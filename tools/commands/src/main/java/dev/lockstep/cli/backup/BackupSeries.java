@@ -59,10 +59,23 @@ record BackupSeries(Path folder) {
     Files.deleteIfExists(link);
     DurableMove.replace(
         Files.createSymbolicLink(link, backup.getFileName()), folder.resolve(LATEST));
-    Digest group = groupOf(backup);
+    prune(groupOf(backup), keep, warnings);
+  }
+
+  /** Lets the next backup fit a volume with room for {@code keep}. The latest always stays. */
+  void makeRoom(Digest group, int keep) throws IOException {
+    // The warnings follow with the new backup.
+    prune(group, Math.max(1, keep - 1), warning -> {});
+  }
+
+  private void prune(Digest group, int keep, Consumer<String> warnings) throws IOException {
+    Path latest = folder.resolve(LATEST);
+    if (!Files.exists(latest)) {
+      return;
+    }
     List<Path> others = new ArrayList<>();
     for (Path each : named(NAMES)) {
-      if (!each.equals(backup) && Backup.isIn(each)) {
+      if (!Files.isSameFile(each, latest) && Backup.isIn(each)) {
         reasonToSpare(each, group)
             .ifPresentOrElse(
                 reason -> warnings.accept("--keep leaves " + each + " alone, because " + reason),
