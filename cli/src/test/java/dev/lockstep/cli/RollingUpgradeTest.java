@@ -7,6 +7,7 @@ import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.RunningGroup;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.testkit.workload.MapWorkload;
 import dev.lockstep.testsupport.Await;
 import java.io.BufferedReader;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 class RollingUpgradeTest {
   private static final String PROPERTY = "lockstep.released.jar";
+  private static final String NEWEST = Integer.toString(RulesVersion.NEWEST);
 
   @TempDir private Path folder;
   private String jar;
@@ -82,12 +84,12 @@ class RollingUpgradeTest {
     boolean isBefore06 = !hasClass("dev/lockstep/network/contact/ContactRule");
     if (isBefore06) {
       assertThat(group.metric(1, "lockstep_contact_calls_total")).isZero();
-      assertThat(
-              Commands.run(
-                      group.arguments("view", "upgrade-rules", "--to", "4").toArray(String[]::new))
-                  .err())
-          .contains("replicas [0, 3] run an older release");
     }
+    assertThat(
+            Commands.run(
+                    group.arguments("view", "upgrade-rules", "--to", NEWEST).toArray(String[]::new))
+                .err())
+        .contains("replicas [0, 3] run an older release");
     assertThat(group.metric(0, "lockstep_client_bad_messages_total")).isZero();
     Commands.Output early = Commands.run(changeTooNewForTheRelease().toArray(String[]::new));
     assertThat(early.code()).isNotZero();
@@ -127,9 +129,8 @@ class RollingUpgradeTest {
     assertThat(group.run("status"))
         .contains("rules version " + (isBefore06 ? 3 : 4))
         .doesNotContain("differ");
-    if (isBefore06) {
-      assertThat(group.run("view", "upgrade-rules", "--to", "4")).contains("rules version 4");
-    }
+    assertThat(group.run("view", "upgrade-rules", "--to", NEWEST))
+        .contains("rules version " + NEWEST);
     step("rules switched", List.of(), List.of(1, 2, 3, 4));
 
     load.stop();

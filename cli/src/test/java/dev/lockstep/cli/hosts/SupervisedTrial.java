@@ -224,6 +224,7 @@ final class SupervisedTrial {
     }
     shell(on(2, "lockstep backup /var/lib/lockstep/replica-2 /var/lib/lockstep-backups/before"));
     shell(documented(ON_ALL));
+    assertThat(refused(UPGRADE)).contains("cannot be undone");
     assertThat(shell(UPGRADE + " --yes")).contains("complete");
     assertThat(shell(UPGRADE))
         .contains("rules version " + RulesVersion.NEWEST)
