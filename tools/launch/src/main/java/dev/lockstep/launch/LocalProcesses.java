@@ -1,7 +1,7 @@
 package dev.lockstep.launch;
 
-import dev.lockstep.config.OwnerOnly;
 import dev.lockstep.launch.ProcessEvent.Kind;
+import dev.lockstep.storage.PrivateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -80,7 +80,7 @@ public final class LocalProcesses {
       return new RunningProcess(process, running.get(), false, 0);
     }
     long offset = Files.exists(process.logFile()) ? Files.size(process.logFile()) : 0;
-    OwnerOnly.folder(process.folder());
+    PrivateFolder.ensure(process.folder());
     return new RunningProcess(process, launcher.start(process), true, offset);
   }
 

@@ -3,13 +3,13 @@ package dev.lockstep.fabric.folder;
 import com.google.protobuf.ByteString;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Durability;
-import dev.lockstep.config.OwnerOnly;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.config.YamlRecords;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.msp.MspFolder;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.protocol.replica.ReplicaConfig;
+import dev.lockstep.storage.PrivateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,7 +94,7 @@ public record NodeLayout(
                 : null,
             EndpointFile.plain(LOOPBACK + (base + OPERATIONS_PORT))));
     YamlRecords.write(
-        OwnerOnly.folder(service.resolve("frontend-" + id)).resolve(FrontendFile.NAME),
+        PrivateFolder.ensure(service.resolve("frontend-" + id)).resolve(FrontendFile.NAME),
         "A frontend: what peers and clients connect to. Paths are relative to this folder.",
         new FrontendFile(
             "../" + FabricFile.NAME,

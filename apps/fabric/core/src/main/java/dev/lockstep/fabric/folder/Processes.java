@@ -1,7 +1,6 @@
 package dev.lockstep.fabric.folder;
 
 import dev.lockstep.config.ClientDirectory;
-import dev.lockstep.config.OwnerOnly;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.admin.CertificateExpiry;
@@ -17,6 +16,7 @@ import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.node.FabricNode;
 import dev.lockstep.fabric.node.KnownEnvelopes;
 import dev.lockstep.fabric.node.RetiredNode;
+import dev.lockstep.storage.PrivateFolder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -56,7 +56,7 @@ public final class Processes {
                   replica.views(),
                   signer,
                   fabric.genesis(root),
-                  OwnerOnly.folder(folder.resolve(settings.data())),
+                  PrivateFolder.ensure(folder.resolve(settings.data())),
                   listen.getHostString(),
                   listen.getPort()));
     } catch (RefusedException e) {
@@ -102,7 +102,7 @@ public final class Processes {
     NodeFile settings = NodeFile.read(folder);
     return new RetiredNode(
         replica,
-        OwnerOnly.folder(folder.resolve(settings.data())),
+        PrivateFolder.ensure(folder.resolve(settings.data())),
         FabricFile.address(settings.listen()));
   }
 
@@ -142,7 +142,7 @@ public final class Processes {
             client.views(),
             FabricFolder.nodeSet(client.cluster(), fabric, root, near),
             fabric.rulesVersion(),
-            OwnerOnly.folder(folder.resolve(settings.data())),
+            PrivateFolder.ensure(folder.resolve(settings.data())),
             new InetSocketAddress(listen.getHostString(), listen.getPort()),
             bytes(folder, settings.tlsCertificate()),
             bytes(folder, settings.tlsKey()),

@@ -5,8 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.lockstep.config.DurableFile;
-import dev.lockstep.config.OwnerOnly;
+import dev.lockstep.crypto.DurableMove;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -170,8 +169,14 @@ public record Journal(
     if (pending != null) {
       put(top.putObject("pending").put("step", pending.step().name()), pending.replacement());
     }
-    DurableFile.write(file(pool), top.toPrettyString() + "\n");
-    OwnerOnly.file(file(pool));
+    // Only its owner can read a temporary file. The journal tells which replica has which flaws.
+    Path next =
+        Files.createTempFile(file(pool).toAbsolutePath().resolveSibling(""), ".journal-", ".tmp");
+    try {
+      DurableMove.replace(Files.writeString(next, top.toPrettyString() + "\n"), file(pool));
+    } finally {
+      Files.deleteIfExists(next);
+    }
   }
 
   /** Makes the content of a file durable, before a journal entry relies on it. */

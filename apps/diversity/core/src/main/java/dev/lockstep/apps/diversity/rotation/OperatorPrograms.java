@@ -1,13 +1,13 @@
 package dev.lockstep.apps.diversity.rotation;
 
 import dev.lockstep.apps.diversity.pool.Pool;
-import dev.lockstep.config.OwnerOnly;
 import dev.lockstep.launch.ProcessLog;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,8 +89,16 @@ final class OperatorPrograms {
     command.set(0, resolve(command.get(0)));
     command.addAll(List.of(arguments));
     String call = name + " " + String.join(" ", arguments);
-    Path log = OwnerOnly.file(pool.sibling("log"));
-    Files.writeString(log, Instant.now() + " " + call + "\n", StandardOpenOption.APPEND);
+    Path log = pool.sibling("log");
+    Files.writeString(
+        log,
+        Instant.now() + " " + call + "\n",
+        StandardOpenOption.CREATE,
+        StandardOpenOption.APPEND);
+    // The operator's programs may print credentials.
+    if (log.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      Files.setPosixFilePermissions(log, PosixFilePermissions.fromString("rw-------"));
+    }
     long logged = Files.size(log);
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
     builder.environment().put("LOCKSTEP_CLUSTER", cluster.toString());
