@@ -7,6 +7,7 @@ import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.RunningGroup;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.testkit.workload.MapWorkload;
 import dev.lockstep.testsupport.Await;
 import java.io.BufferedReader;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 class RollingUpgradeTest {
   private static final String PROPERTY = "lockstep.released.jar";
+  private static final String NEWEST = Integer.toString(RulesVersion.NEWEST);
 
   @TempDir private Path folder;
   private String jar;
@@ -79,7 +81,15 @@ class RollingUpgradeTest {
     step("two replicas upgraded", List.of(0, 3), List.of(1, 2));
     List<ServiceProxy> crowd = group.clients("crowd", 24);
     withCrowd("mixed", crowd, () -> true);
-    assertThat(group.metric(1, "lockstep_contact_calls_total")).isZero();
+    boolean isBefore06 = !hasClass("dev/lockstep/network/contact/ContactRule");
+    if (isBefore06) {
+      assertThat(group.metric(1, "lockstep_contact_calls_total")).isZero();
+    }
+    assertThat(
+            Commands.run(
+                    group.arguments("view", "upgrade-rules", "--to", NEWEST).toArray(String[]::new))
+                .err())
+        .contains("replicas [0, 3] run an older release");
     assertThat(group.metric(0, "lockstep_client_bad_messages_total")).isZero();
     Commands.Output early = Commands.run(changeTooNewForTheRelease().toArray(String[]::new));
     assertThat(early.code()).isNotZero();
@@ -87,12 +97,6 @@ class RollingUpgradeTest {
     assertThat(early.err())
         .containsPattern(
             "replicas \\[0, 3]|replica 0 (runs an older|has version 1).*replica 3 \\1");
-
-    assertThat(
-            Commands.run(
-                    group.arguments("view", "upgrade-rules", "--to", "4").toArray(String[]::new))
-                .err())
-        .contains("replicas [0, 3] run an older release");
 
     group.moveLeaderTo(0);
     group.kill(0);
@@ -110,7 +114,9 @@ class RollingUpgradeTest {
     withCrowd("rolled", crowd, () -> group.metric(1, "lockstep_contact_calls_total") > 500);
     crowd.forEach(ServiceProxy::close);
 
-    group.run("view", "upgrade-rules");
+    if (isBefore06) {
+      group.run("view", "upgrade-rules");
+    }
     group.run(
         "roll",
         "--service",
@@ -120,8 +126,11 @@ class RollingUpgradeTest {
         "" + RunningGroup.TIMEOUT);
     assertThat(group.run("view", "upgrade-service")).contains("runs version 2");
     step("service switched", List.of(), List.of(1, 2, 3, 4));
-    assertThat(group.run("status")).contains("rules version 3").doesNotContain("differ");
-    assertThat(group.run("view", "upgrade-rules", "--to", "4")).contains("rules version 4");
+    assertThat(group.run("status"))
+        .contains("rules version " + (isBefore06 ? 3 : 4))
+        .doesNotContain("differ");
+    assertThat(group.run("view", "upgrade-rules", "--to", NEWEST))
+        .contains("rules version " + NEWEST);
     step("rules switched", List.of(), List.of(1, 2, 3, 4));
 
     load.stop();
@@ -147,13 +156,17 @@ class RollingUpgradeTest {
   }
 
   private List<String> changeTooNewForTheRelease() throws IOException {
+    if (hasClass("dev/lockstep/protocol/view/LeasePolicy")) {
+      return group.arguments("view", "upgrade-service", "2");
+    }
+    return hasClass("dev/lockstep/cli/PolicyCommand")
+        ? group.arguments("view", "upgrade-rules")
+        : group.arguments("view", "set-policy", "--replies", "early");
+  }
+
+  private boolean hasClass(String name) throws IOException {
     try (ZipFile classes = new ZipFile(jar)) {
-      if (classes.getEntry("dev/lockstep/protocol/view/LeasePolicy.class") != null) {
-        return group.arguments("view", "upgrade-service", "2");
-      }
-      return classes.getEntry("dev/lockstep/cli/PolicyCommand.class") == null
-          ? group.arguments("view", "set-policy", "--replies", "early")
-          : group.arguments("view", "upgrade-rules");
+      return classes.getEntry(name + ".class") != null;
     }
   }
 

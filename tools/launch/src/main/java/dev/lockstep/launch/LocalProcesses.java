@@ -1,6 +1,7 @@
 package dev.lockstep.launch;
 
 import dev.lockstep.launch.ProcessEvent.Kind;
+import dev.lockstep.storage.PrivateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -79,6 +80,7 @@ public final class LocalProcesses {
       return new RunningProcess(process, running.get(), false, 0);
     }
     long offset = Files.exists(process.logFile()) ? Files.size(process.logFile()) : 0;
+    PrivateFolder.ensure(process.folder());
     return new RunningProcess(process, launcher.start(process), true, offset);
   }
 

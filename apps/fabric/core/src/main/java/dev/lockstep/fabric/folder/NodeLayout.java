@@ -9,6 +9,7 @@ import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.msp.MspFolder;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.protocol.replica.ReplicaConfig;
+import dev.lockstep.storage.PrivateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +94,7 @@ public record NodeLayout(
                 : null,
             EndpointFile.plain(LOOPBACK + (base + OPERATIONS_PORT))));
     YamlRecords.write(
-        Files.createDirectory(service.resolve("frontend-" + id)).resolve(FrontendFile.NAME),
+        PrivateFolder.ensure(service.resolve("frontend-" + id)).resolve(FrontendFile.NAME),
         "A frontend: what peers and clients connect to. Paths are relative to this folder.",
         new FrontendFile(
             "../" + FabricFile.NAME,

@@ -7,6 +7,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,6 +95,10 @@ final class OperatorPrograms {
         Instant.now() + " " + call + "\n",
         StandardOpenOption.CREATE,
         StandardOpenOption.APPEND);
+    // The operator's programs may print credentials.
+    if (log.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      Files.setPosixFilePermissions(log, PosixFilePermissions.fromString("rw-------"));
+    }
     long logged = Files.size(log);
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
     builder.environment().put("LOCKSTEP_CLUSTER", cluster.toString());
