@@ -138,6 +138,7 @@
       <arg file="${out}/current.jar"/>
       <arg file="api-packages.txt"/>
       <arg file="api-baseline.jar"/>
+      <arg file="${root}"/>
     </run>
   </target>
 </project>

@@ -13,14 +13,17 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 import javassist.bytecode.AccessFlag;
 import javassist.bytecode.AttributeInfo;
 import javassist.bytecode.ClassFile;
+import javassist.bytecode.DeprecatedAttribute;
 import javassist.bytecode.ExceptionsAttribute;
 import javassist.bytecode.FieldInfo;
 import javassist.bytecode.MethodInfo;
@@ -29,13 +32,12 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the jar that japicmp compares with: the public types of the API packages and every type
- * that their signatures expose, without code and without private members. The same classes always
- * give the same bytes.
+ * Writes the jar that japicmp compares with: the public types of the API packages that the manual
+ * or the examples name, and every type that their signatures expose. It has only the members that
+ * are named too, without their code. The same classes and pages always give the same bytes.
  *
- * <p>The types of the jar that it replaces stay, even if no signature exposes them any longer. The
- * entry {@code left-out.txt} names the other public types, so that {@code DocumentedApiTest} can
- * tell an unprotected type from one that is newer than the release.
+ * <p>The entry {@code left-out.txt} lists the other public types that are named, so that {@code
+ * DocumentedApiTest} can tell an unprotected type from one that is newer than the release.
  */
 @NullMarked
 public final class WriteApiBaseline {
@@ -44,13 +46,17 @@ public final class WriteApiBaseline {
 
   private WriteApiBaseline() {}
 
-  /** The arguments are a jar of all classes, the list of API packages, and the jar to replace. */
+  /**
+   * The arguments are a jar of all classes, the list of API packages, the jar to write, and the
+   * project's root.
+   */
   public static void main(String[] args) throws IOException {
     Map<String, ClassFile> classes = read(Path.of(args[0]));
     List<String> packages = Files.readAllLines(Path.of(args[1]));
-    Deque<String> pending = new ArrayDeque<>(read(Path.of(args[2])).keySet());
+    Manual manual = Manual.of(Path.of(args[3]));
+    Deque<String> pending = new ArrayDeque<>();
     for (ClassFile type : classes.values()) {
-      if (isPublic(type, classes) && isListed(type.getName(), packages)) {
+      if (isTaught(type, classes, manual) && isListed(type.getName(), packages)) {
         pending.add(type.getName());
       }
     }
@@ -58,17 +64,50 @@ public final class WriteApiBaseline {
     while (!pending.isEmpty()) {
       ClassFile type = classes.get(pending.remove());
       if (type != null && api.put(type.getName(), type) == null) {
-        strip(type);
+        strip(type, manual);
         pending.addAll(exposedBy(type));
       }
     }
     List<String> leftOut =
         classes.values().stream()
-            .filter(type -> isPublic(type, classes))
+            .filter(type -> isTaught(type, classes, manual))
             .map(ClassFile::getName)
             .filter(name -> !api.containsKey(name))
             .toList();
     write(api, leftOut, Path.of(args[2]));
+  }
+
+  /** The words of the pages and examples that teach the API. */
+  private record Manual(String text, Set<String> words) {
+    private static final String PAGES =
+        "README\\.md|HACKING\\.md|docs/(?!internals/|protocol|upgrading).*\\.md|examples/(?!.*/target/).*\\.(java|md)|tools/commands/src/main/resources/.*\\.template";
+
+    static Manual of(Path root) throws IOException {
+      StringBuilder text = new StringBuilder();
+      try (Stream<Path> files = Files.walk(root)) {
+        for (Path page :
+            files.filter(each -> root.relativize(each).toString().matches(PAGES)).toList()) {
+          text.append(Files.readString(page)).append('\n');
+        }
+      }
+      return new Manual(text.toString(), Set.copyOf(List.of(text.toString().split("\\W+"))));
+    }
+
+    boolean teaches(ClassFile type, MethodInfo method) {
+      return method.isConstructor()
+          ? text.contains("new " + simpleName(type)) || text.contains("extends " + simpleName(type))
+          : words.contains(method.getName());
+    }
+  }
+
+  private static String simpleName(ClassFile type) {
+    return type.getName().replaceAll(".*[.$]", "");
+  }
+
+  private static boolean isTaught(ClassFile type, Map<String, ClassFile> classes, Manual manual) {
+    return isPublic(type, classes)
+        && type.getAttribute(DeprecatedAttribute.tag) == null
+        && manual.words.contains(simpleName(type));
   }
 
   /** A line that begins with "!" names a type that is public only for another module. */
@@ -101,7 +140,18 @@ public final class WriteApiBaseline {
     return nested < 0 || isPublic(classes.get(type.getName().substring(0, nested)), classes);
   }
 
-  private static void strip(ClassFile type) {
+  private static void strip(ClassFile type, Manual manual) {
+    type.getFields()
+        .removeIf(
+            field -> !manual.words.contains(field.getName()) && !isHidden(field.getAccessFlags()));
+    // An abstract method stays, because a program that implements the type must have it.
+    type.getMethods()
+        .removeIf(
+            method ->
+                !isHidden(method.getAccessFlags())
+                    && !Modifier.isAbstract(method.getAccessFlags())
+                    && (method.getAttribute(DeprecatedAttribute.tag) != null
+                        || !manual.teaches(type, method)));
     type.getFields()
         .removeIf(f -> isHidden(f.getAccessFlags()) && !f.getName().equals("serialVersionUID"));
     // japicmp takes a class without any constructor for one that can be extended.
