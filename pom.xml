@@ -116,9 +116,6 @@
     <lockstep.bothCompilers>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=4 -XX:LoopOptsCount=5</lockstep.bothCompilers>
     <lockstep.testCompilers>-XX:TieredStopAtLevel=1</lockstep.testCompilers>
 
-    <!-- An installation leads the versions of earlier releases to this one. -->
-    <lockstep.relocationPhase>install</lockstep.relocationPhase>
-    <lockstep.relocationPom>artifact.xml</lockstep.relocationPom>
 
     <accp.version>2.5.0</accp.version>
     <archunit.version>1.5.1</archunit.version>
@@ -853,26 +850,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Not install-file: on Maven 3.8 such an aggregator goal breaks the modules that compile meanwhile. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.2.0</version>
-        <executions>
-          <execution>
-            <id>relocation</id>
-            <phase>${lockstep.relocationPhase}</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <ant antfile="${maven.multiModuleProjectDirectory}/lib/bom/src/relocation/build.xml"/>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- "mvn spotless:apply" rewrites the sources to the format that CI checks. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
@@ -1026,7 +1003,6 @@
       <id>release</id>
       <properties>
         <maven.install.skip>true</maven.install.skip>
-        <lockstep.relocationPhase>none</lockstep.relocationPhase>
         <altDeploymentRepository>staging::file:${maven.multiModuleProjectDirectory}/target/staging</altDeploymentRepository>
       </properties>
       <build>

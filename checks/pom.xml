@@ -18,7 +18,6 @@
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
-    <lockstep.relocationPhase>none</lockstep.relocationPhase>
     <maven.deploy.skip>true</maven.deploy.skip>
     <checks.phase>verify</checks.phase>
     <checks.skip>false</checks.skip>

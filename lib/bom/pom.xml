@@ -17,10 +17,6 @@
   <name>Lockstep BOM</name>
   <description>The versions of all Lockstep artifacts, to import into dependencyManagement</description>
 
-  <properties>
-    <lockstep.relocationPom>bom.xml</lockstep.relocationPom>
-  </properties>
-
   <dependencyManagement>
     <dependencies>
       <dependency>

@@ -17,7 +17,6 @@
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
-    <lockstep.relocationPhase>none</lockstep.relocationPhase>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The second compiler would take a quarter of a processor from the groups that are tested. -->
     <lockstep.testCompilers>-XX:TieredStopAtLevel=1</lockstep.testCompilers>

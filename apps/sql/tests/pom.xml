@@ -17,7 +17,6 @@
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
-    <lockstep.relocationPhase>none</lockstep.relocationPhase>
     <maven.deploy.skip>true</maven.deploy.skip>
     <flyway.version>11.20.0</flyway.version>
     <hibernate.version>6.6.5.Final</hibernate.version>

@@ -20,7 +20,6 @@
   <properties>
     <java.version>17</java.version>
     <maven.install.skip>true</maven.install.skip>
-    <lockstep.relocationPhase>none</lockstep.relocationPhase>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

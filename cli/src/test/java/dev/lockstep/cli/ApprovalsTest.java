@@ -222,27 +222,6 @@ class ApprovalsTest {
 
   @Test
   @Tag("slow")
-  void ownersRaiseTheQuotaOfALedgerOneAfterAnother() throws IOException {
-    found(2, "--ledger");
-    for (String owner : List.of("o0", "o1")) {
-      group.ok("up @" + owner + " --service counter");
-      Files.createSymbolicLink(group.path(owner + "/client"), group.path("g/client"));
-    }
-    assertThat(group.refused("ledger quota @g 20GiB")).contains("holds the keys of 0");
-    assertThat(group.refused("ledger quota @o0 20GiB")).contains("--propose");
-    assertThat(group.ok("ledger quota @o0 20GiB --approvals @a")).contains("1 more");
-    assertThat(group.ok("ledger quota @o0 20GiB --approvals @a")).contains("1 more");
-    assertThat(group.refused("ledger quota @o1 21GiB --approvals @a")).contains("this change");
-    assertThat(group.refused("ledger quota @o1 20GiB --approvals @o1/cluster.yaml"))
-        .contains("does not hold approvals");
-    assertThat(group.ok("ledger quota @g")).contains("16 GiB");
-    assertThat(group.ok("ledger quota @o1 20GiB --approvals @a")).contains("20 GiB");
-    assertThat(group.refused("ledger quota @o1 20GiB --approvals @a"))
-        .contains("another change came first");
-  }
-
-  @Test
-  @Tag("slow")
   void aSuccessorOfARestoreGetsANewManagerKey() throws IOException {
     found(2, "");
     for (int id = 0; id < 2; id++) {

@@ -183,7 +183,7 @@ class BackupAcrossViewsTest {
   @Test
   @Tag("slow")
   void eachRestoreOfTheSameBackupIsAnotherGeneration() throws Exception {
-    start("--replicas 1 --crash-only --rules 1", 10);
+    start("--replicas 1 --crash-only --founded-under 1", 10);
     put("kept", 1);
     backup(0, "b");
     stopAndMoveData(0);

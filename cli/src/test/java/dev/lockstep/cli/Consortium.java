@@ -17,7 +17,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -72,7 +71,7 @@ final class Consortium implements AutoCloseable {
   }
 
   String okInOlderRelease(String command) throws Exception {
-    story.add("(c3efe50e) " + command);
+    story.add("(last release) " + command);
     return older.ok(command);
   }
 
@@ -93,11 +92,11 @@ final class Consortium implements AutoCloseable {
   void found(boolean byOlderRelease, int checkpointPeriod) throws Exception {
     String options = " --faults " + members.size() / 4 + " --base-port " + group.basePort();
     if (hasOwners) {
-      options =
-          " --managers members --join "
-              + members.stream()
-                  .map(id -> keygen(id, byOlderRelease ? " --rules 1" : ""))
-                  .collect(Collectors.joining(","));
+      List<String> files = new ArrayList<>();
+      for (int id : members) {
+        files.add(keygen(id, byOlderRelease));
+      }
+      options = " --managers members --join " + String.join(",", files);
     }
     String init = workload.init() + " @g" + options;
     if (byOlderRelease) {
@@ -116,7 +115,7 @@ final class Consortium implements AutoCloseable {
         keys.put(0, "g/manager");
       }
       if (byOlderRelease) {
-        story.add("(c3efe50e) replica @" + replica(id));
+        story.add("(last release) replica @" + replica(id));
         older.startReplica(replica(id), workload.replica());
       }
     }
@@ -126,24 +125,25 @@ final class Consortium implements AutoCloseable {
   }
 
   /** Makes the keys of a replica on its machine, and returns its public file. */
-  private String keygen(int id, String options) {
-    ok(
-        "replica-keygen @%s %d --host 127.0.0.1 --base-port %d%s%s"
+  private String keygen(int id, boolean byOlderRelease) throws Exception {
+    String line =
+        ("replica-keygen @%s %d --host 127.0.0.1 --base-port %d%s"
             .formatted(
-                home(id),
-                id,
-                group.basePort() + 10 * id,
-                hasOwners ? "" : " --no-manager-key",
-                options));
+                home(id), id, group.basePort() + 10 * id, hasOwners ? "" : " --no-manager-key"));
+    if (byOlderRelease) {
+      okInOlderRelease(line);
+    } else {
+      ok(line);
+    }
     return "@" + replica(id) + "/public.yaml";
   }
 
   /** A replica that is not in the group yet. */
   record Newcomer(int id, String publicFile) {}
 
-  Newcomer newcomer() {
+  Newcomer newcomer() throws Exception {
     int id = nextId++;
-    return new Newcomer(id, keygen(id, ""));
+    return new Newcomer(id, keygen(id, false));
   }
 
   /** Copies the two public files. */

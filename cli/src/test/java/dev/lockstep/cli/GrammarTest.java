@@ -3,7 +3,6 @@ package dev.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.GroupTest;
-import dev.lockstep.cli.options.Grammar;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,31 +48,6 @@ class GrammarTest extends GroupTest {
   }
 
   @Test
-  void oldNamesAreHiddenAndStillParsed() {
-    assertThat(commands().flatMap(each -> each.optionsMap().keySet().stream()))
-        .doesNotContainAnyElementsOf(Grammar.RENAMED.stream().map(Grammar.Renamed::old).toList());
-    List<String> lines = commands().map(GrammarTest::line).toList();
-    String completion = group.ok("completion");
-    for (Grammar.Renamed option : Grammar.RENAMED) {
-      assertThat(completion).contains("'" + option.old() + "'");
-      assertThat(lines.stream().filter(each -> each.matches(option.commands())))
-          .isNotEmpty()
-          .allSatisfy(
-              line -> {
-                String[] words = (line + " " + option.old() + " 7 --help").split(" ");
-                var parsed = Main.commandLine(words).parseArgs(words).asCommandLineList();
-                assertThat(
-                        parsed
-                            .get(parsed.size() - 1)
-                            .getParseResult()
-                            .matchedOption(option.present())
-                            .stringValues())
-                    .containsExactly("7");
-              });
-    }
-  }
-
-  @Test
   void initWarnsOfARequestLimitThatNoChangeFits() {
     assertThat(group.ok("init @small --request-bytes 1KiB")).contains("too small for changes");
     assertThat(group.ok("init @usual")).doesNotContain("too small");
@@ -115,9 +89,8 @@ class GrammarTest extends GroupTest {
         commands()
             .filter(each -> each.findOption("--store") != null && each.name().startsWith("init"))
             .toList()) {
-      // Some applications offer a choice of the later rules only.
-      String rules = init.findOption("--rules").hidden() ? "--rules=1" : "--rules=2";
-      List<String> tried = new ArrayList<>(List.of("--store=disk", "--durability=async", rules));
+
+      List<String> tried = new ArrayList<>(List.of("--store=disk", "--durability=async"));
       init.options().stream()
           .filter(each -> each.arity().max() == 0)
           .map(OptionSpec::longestName)

@@ -115,21 +115,13 @@ class NotaryYearsTest extends GroupTest {
 
   @Test
   @Tag("slow")
-  void aNotaryUnderTheFirstRulesIsNotRestoredSilently() throws IOException {
-    start("--rules 1");
+  void aNotaryUnderTheFirstRulesIsRestoredUnderTheNewestAndWaits() throws IOException {
+    start("--founded-under 1");
     group.ok("notary commit @g" + spend(1, 1));
-    assertThat(group.refused("notary limits @g --states 9")).contains("upgrade-rules");
+    assertThat(group.refused("notary limits @g --states 9")).contains("lockstep upgrade");
     group.ok("backup @g/replica-0 @b");
     loseData(0);
-    assertThat(group.refused("restore @b @g --forget-later-decisions"))
-        .contains("--upgrade-rules", "--accept-loss");
-    restore("@b", "--accept-loss");
-    group.ok("view @g upgrade-rules");
-    group.ok("notary commit @g" + spend(2, 2));
-
-    group.ok("backup @g/replica-0 @later");
-    loseData(0);
-    restore("@later", "");
+    restore("@b", "");
     assertThat(group.refused("notary commit @g" + spend(3, 3))).contains("notary resume");
   }
 

@@ -10,6 +10,7 @@ import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ManagerFiles;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -144,7 +145,7 @@ class RestoreSafetyTest extends GroupTest {
   @ValueSource(ints = {1, 2})
   @Tag("slow")
   void aGroupWithoutManagersGetsSomeAndCanThenChange(int rules) throws IOException {
-    group.init("--rules " + rules);
+    group.init("--founded-under " + rules);
     group.edit(
         "g/cluster.yaml",
         text ->
@@ -163,8 +164,8 @@ class RestoreSafetyTest extends GroupTest {
       knowsNoViews.invokeUnordered(new byte[1]);
       assertThat(knowsNoViews.view().id()).isEqualTo(1);
     }
+    assertThat(group.json("view show @g").path("rules").asInt()).isEqualTo(RulesVersion.NEWEST);
     group.ok("view @g replace 0");
-    group.ok("view @g upgrade-rules");
     group.ok("kv @g quota 2MiB");
     group.ok("kv @g get 5");
   }

@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 class RollingUpgradeTest {
   private static final String PROPERTY = "lockstep.released.jar";
-  private static final String NEWEST = Integer.toString(RulesVersion.NEWEST);
 
   @TempDir private Path folder;
   private String jar;
@@ -81,22 +79,11 @@ class RollingUpgradeTest {
     step("two replicas upgraded", List.of(0, 3), List.of(1, 2));
     List<ServiceProxy> crowd = group.clients("crowd", 24);
     withCrowd("mixed", crowd, () -> true);
-    boolean isBefore06 = !hasClass("dev/lockstep/network/contact/ContactRule");
-    if (isBefore06) {
-      assertThat(group.metric(1, "lockstep_contact_calls_total")).isZero();
-    }
-    assertThat(
-            Commands.run(
-                    group.arguments("view", "upgrade-rules", "--to", NEWEST).toArray(String[]::new))
-                .err())
-        .contains("replicas [0, 3] run an older release");
     assertThat(group.metric(0, "lockstep_client_bad_messages_total")).isZero();
-    Commands.Output early = Commands.run(changeTooNewForTheRelease().toArray(String[]::new));
+    Commands.Output early =
+        Commands.run(group.arguments("upgrade", "--yes").toArray(String[]::new));
     assertThat(early.code()).isNotZero();
-    // From 0.5 on, a replica names the versions of the service that it has.
-    assertThat(early.err())
-        .containsPattern(
-            "replicas \\[0, 3]|replica 0 (runs an older|has version 1).*replica 3 \\1");
+    assertThat(early.err()).contains("replicas [0, 3] do not run");
 
     group.moveLeaderTo(0);
     group.kill(0);
@@ -114,9 +101,6 @@ class RollingUpgradeTest {
     withCrowd("rolled", crowd, () -> group.metric(1, "lockstep_contact_calls_total") > 500);
     crowd.forEach(ServiceProxy::close);
 
-    if (isBefore06) {
-      group.run("view", "upgrade-rules");
-    }
     group.run(
         "roll",
         "--service",
@@ -126,11 +110,9 @@ class RollingUpgradeTest {
         "" + RunningGroup.TIMEOUT);
     assertThat(group.run("view", "upgrade-service")).contains("runs version 2");
     step("service switched", List.of(), List.of(1, 2, 3, 4));
-    assertThat(group.run("status"))
-        .contains("rules version " + (isBefore06 ? 3 : 4))
-        .doesNotContain("differ");
-    assertThat(group.run("view", "upgrade-rules", "--to", NEWEST))
-        .contains("rules version " + NEWEST);
+    assertThat(group.run("status")).contains("rules version 4").doesNotContain("differ");
+    assertThat(group.run("upgrade", "--yes")).contains("is complete");
+    assertThat(group.run("status")).contains("rules version " + RulesVersion.NEWEST + ".");
     step("rules switched", List.of(), List.of(1, 2, 3, 4));
 
     load.stop();
@@ -152,21 +134,6 @@ class RollingUpgradeTest {
       crowd.stop();
       assertThat(crowd.withoutResult()).isZero();
       assertThat(crowd.verdict(clients.get(0))).isEmpty();
-    }
-  }
-
-  private List<String> changeTooNewForTheRelease() throws IOException {
-    if (hasClass("dev/lockstep/protocol/view/LeasePolicy")) {
-      return group.arguments("view", "upgrade-service", "2");
-    }
-    return hasClass("dev/lockstep/cli/PolicyCommand")
-        ? group.arguments("view", "upgrade-rules")
-        : group.arguments("view", "set-policy", "--replies", "early");
-  }
-
-  private boolean hasClass(String name) throws IOException {
-    try (ZipFile classes = new ZipFile(jar)) {
-      return classes.getEntry(name + ".class") != null;
     }
   }
 

@@ -65,7 +65,7 @@ class ServiceVersionsTest extends GroupTest {
 
   @Test
   void aMigrationThatThrowsIsFoundFirstAndLosesNothing() throws Exception {
-    start("--replicas 1 --rules 3");
+    start("--replicas 1 --founded-under 3");
     Shop.build(
         group,
         "bad",

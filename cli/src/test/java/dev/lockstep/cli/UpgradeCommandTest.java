@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 class UpgradeCommandTest extends GroupTest {
   @ParameterizedTest
-  @ValueSource(strings = {"etcd init @g --rules 1", "contract init @g --rules 3"})
+  @ValueSource(strings = {"etcd init @g --founded-under 1", "contract init @g --founded-under 3"})
   void itSwitchesTheRulesAndTheApplicationOnceItIsConfirmed(String init) throws Exception {
     group.ok(init + " --replicas 1 --base-port " + group.basePort());
     group.ok("up @g");
@@ -88,7 +88,7 @@ class UpgradeCommandTest extends GroupTest {
   void severalManagersApproveOneProposal() throws Exception {
     String files =
         IntStream.range(0, 4).mapToObj(id -> keygen("o" + id, id)).collect(Collectors.joining(","));
-    group.ok("contract init @g --rules 3 --managers members --join " + files);
+    group.ok("contract init @g --founded-under 3 --managers members --join " + files);
     for (int id = 0; id < 4; id++) {
       group.copy("g/cluster.yaml", "o" + id + "/cluster.yaml");
       group.ok("up @o" + id);
@@ -108,7 +108,7 @@ class UpgradeCommandTest extends GroupTest {
 
   @Test
   void theVersionOfYourOwnServiceIsLeftAlone() throws Exception {
-    group.init("--replicas 1 --rules 3 --parameter lockstep.service-version=1");
+    group.init("--replicas 1 --founded-under 3 --parameter lockstep.service-version=1");
     Shop.build(group, "v2", Shop.ANY_STEP, 1, 2, "");
     group.ok("up @g --service shop.Shop --classpath @v2");
     assertThat(group.ok("upgrade @g --yes")).contains("view upgrade-service", "complete");

@@ -10,7 +10,6 @@ import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.protocol.bytes.Digest;
-import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +41,7 @@ final class YearsSequence implements AutoCloseable {
     boolean run() throws Exception;
   }
 
-  private static final String REMEDY = "add( --new-generation| --upgrade-rules)";
+  private static final String REMEDY = "add( --new-generation)";
 
   private record Saved(String name, Set<Integer> kept) {}
 
@@ -137,7 +136,7 @@ final class YearsSequence implements AutoCloseable {
     write();
     owners.awaitCaughtUp(0);
     owners.okInOlderRelease("backup @" + owners.replica(0) + " @older");
-    assertThat(owners.ok("log @older verify")).contains("cannot be checked");
+    owners.ok("log @older verify");
     backups.add(new Saved("older", Set.copyOf(acknowledged)));
     for (int id : owners.members) {
       owners.stop(id);
@@ -188,21 +187,16 @@ final class YearsSequence implements AutoCloseable {
             ? "view @g revoke c2-" + commands++
             : workload.managersCommand(commands++);
     Commands.Output done = owners.carryOut(command, someManagers());
-    if (done.code() != 0
-        && done.err().contains("'lockstep view upgrade-rules DIR'")
-        && switchRules()) {
-      done = owners.carryOut(command, someManagers());
-    }
     assertThat(done.code()).as("the present managers can do everything: %s", done.err()).isZero();
   }
 
   // -------- owners and keys
 
   private boolean switchRules() throws IOException {
-    if (cluster().view().rulesVersion() > RulesVersion.FIRST) {
+    if (cluster().view().hasNewestRules()) {
       return false;
     }
-    owners.decide("view @g upgrade-rules");
+    owners.decide("upgrade @g --yes");
     return true;
   }
 

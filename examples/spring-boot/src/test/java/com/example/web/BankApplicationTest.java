@@ -55,7 +55,6 @@ class BankApplicationTest {
     ClusterKeys keys = ClusterKeys.generate(4);
     ClusterConfig config =
         ClusterConfig.builder("bank")
-            .rulesVersion(4)
             .hosts(keys, Collections.nCopies(4, "127.0.0.1"), FreePorts.findConsecutive(40))
             .build();
     ClusterDirectory cluster =

@@ -8,6 +8,16 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public enum ExecutionRule {
+  /**
+   * The managers change a ledger's auditors and a notary's limits, and a notary notices a restore.
+   */
+  MANAGED_LEDGER(2),
+  /** An etcd store has retention, an alarm and large deletions. */
+  ETCD_RETENTION(2),
+  /** A batch fires a bounded number of a typed service's timers. */
+  BOUNDED_TIMERS(4),
+  /** A typed range that is reversed by a UUID's sign or an enum's name throws, and is not empty. */
+  CHECKED_RANGES(4),
   /** A typed service has a quota. */
   TYPED_QUOTA(4),
   /** {@link MessageContext#random} is a hash, and not a generator with 48 bits of state. */

@@ -19,7 +19,7 @@ record KeyedInvoker(Invoker plain, String key, UnaryOperator<byte[]> normalForm)
   private static InvocationException unsupported() {
     return new InvocationException(
         InvocationException.Outcome.REFUSED,
-        "idempotency keys need one group under rules version 3; run 'lockstep view upgrade-rules DIR --to 3'");
+        "idempotency keys need one group with current rules; run 'lockstep upgrade DIR'");
   }
 
   @Override

@@ -6,7 +6,7 @@ import dev.lockstep.api.ReplyExtractor;
 import dev.lockstep.api.ReplyListener;
 import dev.lockstep.protocol.client.Lane;
 import dev.lockstep.protocol.message.Request;
-import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.GroupRule;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -55,7 +55,7 @@ public abstract sealed class Caller implements Invoker
 
   @Override
   public boolean keepsIdempotencyKeys() {
-    return proxy().view().rulesVersion() >= RulesVersion.THIRD;
+    return GroupRule.IDEMPOTENCY_KEYS.holdsIn(proxy().view());
   }
 
   @Override

@@ -11,9 +11,7 @@ import dev.lockstep.protocol.view.ViewChange;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -105,23 +103,6 @@ public final class GroupTuner {
       throw new IllegalStateException(result == null ? "no answer" : result.refusal());
     }
     return OptionalInt.of(result.view());
-  }
-
-  /**
-   * Which of these members send no report in time, as replicas of release 1e4b0723 never do.
-   * Returns as soon as all have reported.
-   */
-  public Set<Integer> notReporting(Set<Integer> members, int seconds) throws InterruptedException {
-    Set<Integer> missing = new TreeSet<>(members);
-    for (int round = 0; round < seconds && !missing.isEmpty(); round++) {
-      proxy.loop().askForReports();
-      long roundEnd = System.nanoTime() + ROUND_NANOS;
-      do {
-        Thread.sleep(POLL_MILLIS);
-        missing.removeAll(group.reports().keySet());
-      } while (!missing.isEmpty() && System.nanoTime() - roundEnd < 0);
-    }
-    return missing;
   }
 
   private record Measured(View view, List<LatencyReport> reports) {}

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.List;
 
 /**
  * The folder of one client: {@value #FILE}, its key and its certificate. Checked as a whole.
@@ -23,21 +22,6 @@ public record ClientDirectory(
     KnownViews views) {
 
   static final String FILE = "client.yaml";
-
-  /**
-   * Knows no view but the first.
-   *
-   * @deprecated use {@link #open}
-   */
-  @Deprecated
-  public ClientDirectory(
-      Path path,
-      Path clusterFile,
-      ClusterConfig cluster,
-      ClientSettings settings,
-      ClientCredentials credentials) {
-    this(path, clusterFile, cluster, settings, credentials, KnownViews.of(List.of()));
-  }
 
   /**
    * Reads and checks everything that a client needs.

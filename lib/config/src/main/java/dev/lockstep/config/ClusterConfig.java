@@ -8,6 +8,7 @@ import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.Extensions;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
@@ -19,7 +20,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -198,47 +198,6 @@ public record ClusterConfig(
         new TreeMap<>());
   }
 
-  /**
-   * Describes a cluster that release 7ce7ce7 made.
-   *
-   * @deprecated use {@link #builder}
-   */
-  @Deprecated
-  public ClusterConfig(
-      String name,
-      String id,
-      View.Mode mode,
-      int faults,
-      int window,
-      View.Limits limits,
-      long checkpointPeriod,
-      boolean tls,
-      Optional<X509Certificate> clientAuthority,
-      List<Member> members) {
-    this(
-        name,
-        id,
-        mode,
-        faults,
-        window,
-        limits.toCurrent(),
-        checkpointPeriod,
-        tls,
-        clientAuthority.stream().toList(),
-        members,
-        List.of(),
-        View.Managers.NOBODY,
-        List.of(),
-        true,
-        new TreeMap<>());
-  }
-
-  /** The newest of {@link #clientAuthorities}, which replaces this method. */
-  @Deprecated
-  public Optional<X509Certificate> clientAuthority() {
-    return clientAuthorities.stream().reduce((older, newer) -> newer);
-  }
-
   /** The most faults that this many replicas tolerate. */
   public static int mostFaults(View.Mode mode, int replicas) {
     return Math.max(0, (replicas - 1) / (mode == View.Mode.BYZANTINE ? 3 : 2));
@@ -389,7 +348,7 @@ public record ClusterConfig(
 
     private Builder(String name) {
       this.name = name;
-      rulesVersion(RulesVersion.NEWEST);
+      ReservedParameters.setRulesVersion(parameters, RulesVersion.NEWEST);
       quota(Runtime.getRuntime().maxMemory() / ReservedParameters.HEAP_PER_QUOTA >> 20 << 20);
     }
 
@@ -418,16 +377,6 @@ public record ClusterConfig(
     }
 
     /**
-     * Takes the limits of release 7ce7ce7.
-     *
-     * @deprecated use {@link #limits(Limits)}
-     */
-    @Deprecated
-    public Builder limits(View.Limits old) {
-      return limits(old.toCurrent());
-    }
-
-    /**
      * How many instances are decided between two checkpoints of one replica; the replicas take
      * theirs in turn. A replica that is behind by more may need the state of others.
      */
@@ -452,10 +401,21 @@ public record ClusterConfig(
       return this;
     }
 
-    /** The {@link RulesVersion}: the newest by default. Version 1 has no first quota. */
+    /**
+     * Checks that this release has the rules that the program needs. Every group starts under the
+     * newest ones.
+     *
+     * @throws IllegalArgumentException for a version that differs from those in what programs see
+     */
     public Builder rulesVersion(int version) {
-      ReservedParameters.setRulesVersion(parameters, version);
-      return version == RulesVersion.FIRST ? quota(0) : this;
+      if (!GroupRule.STEADY_TIME.holdsUnder(version) || !RulesVersion.isKnown(version)) {
+        throw new IllegalArgumentException(
+            "a new group starts under rules version "
+                + RulesVersion.NEWEST
+                + ", and cannot have "
+                + version);
+      }
+      return this;
     }
 
     /** Whether connections are protected. */

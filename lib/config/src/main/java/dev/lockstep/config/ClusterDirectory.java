@@ -8,7 +8,6 @@ import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
-import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,40 +46,6 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
   private static final Path MANAGER_KEY = Path.of("manager", "key.pem");
   private static final String REPLICA = "replica-";
   static final String MEMBER_FILE = "public.yaml";
-
-  /**
-   * Knows no view but the first.
-   *
-   * @deprecated use {@link #open}
-   */
-  @Deprecated
-  public ClusterDirectory(Path path, ClusterConfig cluster) {
-    this(path, cluster, KnownViews.of(List.of()));
-  }
-
-  /**
-   * Writes a new cluster; needs the module {@code replica} on the class path.
-   *
-   * @deprecated pass {@code ReplicaLog::create} too
-   */
-  @Deprecated
-  public static ClusterDirectory create(
-      Path path, ClusterConfig cluster, ClusterKeys keys, Durability durability)
-      throws IOException {
-    return create(path, cluster, keys, durability, Folders.voteFiles());
-  }
-
-  /**
-   * Writes a new cluster; needs the module {@code replica} on the class path.
-   *
-   * @deprecated pass {@code ReplicaLog::create} too
-   */
-  @Deprecated
-  public static ClusterDirectory create(
-      Path path, ClusterConfig cluster, ClusterKeys keys, List<ReplicaSettings> settings)
-      throws IOException {
-    return create(path, cluster, keys, settings, Folders.voteFiles());
-  }
 
   /**
    * Writes a new cluster, with {@linkplain ReplicaSettings#defaults default settings}.
@@ -199,9 +164,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
       ReplicaSettings settings, ReplicaCredentials keys, Digest configuration, VoteFiles votes)
       throws IOException {
     writeReplica(replica(settings.id()), settings, keys, configuration, votes);
-    if (view().rulesVersion() > RulesVersion.FIRST) {
-      ReleaseMark.addTo(replica(settings.id()), view().rulesVersion());
-    }
+    ReleaseMark.addTo(replica(settings.id()), view().rulesVersion());
   }
 
   private static void writeReplica(

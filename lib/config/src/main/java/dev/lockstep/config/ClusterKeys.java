@@ -19,16 +19,6 @@ public record ClusterKeys(
     replicas = List.copyOf(replicas);
   }
 
-  /**
-   * With a new manager key.
-   *
-   * @deprecated pass the manager key too
-   */
-  @Deprecated
-  public ClusterKeys(List<ReplicaCredentials> replicas, ClientAuthority authority) {
-    this(replicas, authority, ManagerKey.generate());
-  }
-
   /** Makes the keys of this many replicas, on all cores. */
   public static ClusterKeys generate(int replicas) {
     return new ClusterKeys(

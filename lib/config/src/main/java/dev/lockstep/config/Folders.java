@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ServiceLoader;
 
 /** Tells folders that are not what they should be from those that this user may not read. */
 final class Folders {
@@ -63,15 +62,5 @@ final class Folders {
       Files.createDirectories(above);
     }
     return Files.createDirectory(folder, attributes);
-  }
-
-  /** The implementation that the class path offers; this module does not depend on storage. */
-  static VoteFiles voteFiles() throws ConfigException {
-    return ServiceLoader.load(VoteFiles.class, VoteFiles.class.getClassLoader())
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new ConfigException(
-                    "the data folders of a new cluster need lockstep-replica on the class path"));
   }
 }

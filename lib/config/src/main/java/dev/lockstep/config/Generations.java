@@ -2,7 +2,7 @@ package dev.lockstep.config;
 
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.view.Domains;
-import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.View;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -136,8 +136,8 @@ public final class Generations {
     return IntStream.range(0, group.restored().size())
         .filter(
             each ->
-                Objects.requireNonNullElse(group.restored().get(each).view(), first).rulesVersion()
-                    > RulesVersion.FIRST)
+                GroupRule.KNOWN_RESTORES.holdsIn(
+                    Objects.requireNonNullElse(group.restored().get(each).view(), first)))
         .mapToObj(each -> lastInstanceBefore(group, each))
         .toList();
   }
@@ -151,7 +151,7 @@ public final class Generations {
     for (Domains.Restored each : group.restored()) {
       View view = Objects.requireNonNullElse(each.view(), first);
       int before = (int) (fields(each) >> Short.SIZE);
-      if (view.rulesVersion() > RulesVersion.FIRST) {
+      if (GroupRule.KNOWN_RESTORES.holdsIn(view)) {
         versions.add(before == 0 ? view.serviceVersion() : Math.min(before, view.serviceVersion()));
       }
     }

@@ -7,7 +7,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.view.Domains;
-import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.View;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -59,7 +59,7 @@ public final class ManagerApprovals {
 
   /** For a command at an instance, which was made in this view. */
   public ManagerApprovals(ClusterConfig config, View view, long instance) {
-    boolean followsView = view.rulesVersion() > RulesVersion.FIRST;
+    boolean followsView = GroupRule.PRESENT_MANAGERS.holdsIn(view);
     cluster =
         followsView
             ? Generations.nameOfRequests(config.domains(), instance)

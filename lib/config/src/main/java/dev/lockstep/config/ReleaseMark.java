@@ -19,16 +19,14 @@ public final class ReleaseMark {
 
   private ReleaseMark() {}
 
-  /** Marks the settings in a replica's folder, and its public file if it has one. */
-  public static void addTo(Path replicaFolder) throws IOException {
-    addTo(replicaFolder, RulesVersion.SECOND);
-  }
-
-  /** The same for this version of the rules. A mark never goes back. */
+  /**
+   * Marks the settings in a replica's folder, and its public file if it has one. A mark never goes
+   * back.
+   */
   public static void addTo(Path replicaFolder, int rulesVersion) throws IOException {
     for (String name : List.of(ReplicaDirectory.FILE, ClusterDirectory.MEMBER_FILE)) {
       Path file = replicaFolder.resolve(name);
-      if (Files.exists(file) && version(file) < rulesVersion) {
+      if (Files.exists(file) && Math.max(RulesVersion.FIRST, version(file)) < rulesVersion) {
         String text = Files.readString(file).replaceFirst("(?m)^version:.*\\R?", "");
         // Before the first key, and so after any byte order mark or document marker.
         DurableFile.write(
@@ -36,11 +34,6 @@ public final class ReleaseMark {
             text.replaceFirst("(?m)^(\\uFEFF?)(?=[a-z])", "$1" + LINE.formatted(rulesVersion)));
       }
     }
-  }
-
-  /** Whether the file is marked. */
-  public static boolean isIn(Path file) throws IOException {
-    return version(file) >= RulesVersion.SECOND;
   }
 
   /** The newest rules for which the file is marked; less than 2 if it has no mark. */

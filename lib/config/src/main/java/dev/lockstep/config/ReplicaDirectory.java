@@ -5,7 +5,6 @@ import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
@@ -27,21 +26,6 @@ public record ReplicaDirectory(
   static final String FILE = "replica.yaml";
 
   private static final String RETIRED = "retired";
-
-  /**
-   * Knows no view but the first.
-   *
-   * @deprecated use {@link #open}
-   */
-  @Deprecated
-  public ReplicaDirectory(
-      Path path,
-      Path clusterFile,
-      ClusterConfig cluster,
-      ReplicaSettings settings,
-      ReplicaCredentials credentials) {
-    this(path, clusterFile, cluster, settings, credentials, KnownViews.of(List.of()));
-  }
 
   /**
    * Reads and checks everything that a replica needs to start.

@@ -239,7 +239,7 @@ public record ReplicaSettings(
             + "; if it has joined later, it needs a newer cluster.yaml, such as that of a backup");
     int rules = ReservedParameters.rulesVersion(cluster.parameters());
     Rule.require(
-        rules <= RulesVersion.NEWEST,
+        RulesVersion.isKnown(rules),
         "the group runs under rules version " + rules + ", which needs a later release");
     int request = cluster.limits().requestBytes();
     room("budgets.peer-bytes", budgets.peerBytes(), request);

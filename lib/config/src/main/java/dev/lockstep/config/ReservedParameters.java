@@ -70,6 +70,28 @@ public final class ReservedParameters {
         parameters);
   }
 
+  /**
+   * The cluster as a release with this version of the rules would have founded it. For a program
+   * that puts the configuration of an existing group together again.
+   */
+  public static ClusterConfig foundedUnder(ClusterConfig cluster, int rulesVersion) {
+    SortedMap<String, String> parameters = new TreeMap<>(cluster.parameters());
+    setRulesVersion(parameters, rulesVersion);
+    if (!parameters.containsKey(RULES)) {
+      parameters.remove(QUOTA);
+    }
+    if (!parameters.containsKey(LATER_RULES)) {
+      parameters.remove(SERVICE_VERSION);
+    }
+    return ClusterCopies.with(
+        cluster,
+        cluster.members(),
+        cluster.restored(),
+        cluster.clientAuthorities(),
+        cluster.joined(),
+        parameters);
+  }
+
   /** The parameters without the reserved ones. Unmodifiable. */
   public static SortedMap<String, String> forService(Map<String, String> parameters) {
     SortedMap<String, String> rest = new TreeMap<>(parameters);

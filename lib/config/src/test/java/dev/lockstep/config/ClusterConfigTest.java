@@ -84,7 +84,7 @@ class ClusterConfigTest {
   /** Also what is added to these records one day: nothing may differ unnoticed. */
   @Test
   void theConfigurationIsEverythingButNamesAndAddresses() throws Exception {
-    ClusterConfig cluster = builder().rulesVersion(1).faults(0).build();
+    ClusterConfig cluster = ReservedParameters.foundedUnder(builder().faults(0).build(), 1);
     ClusterConfig.Member last = cluster.member(3);
     ClusterConfig.Member other =
         ClusterConfig.builder("x").local(ClusterKeys.generate(1)).build().member(0);

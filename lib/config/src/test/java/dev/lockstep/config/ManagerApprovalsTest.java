@@ -40,11 +40,9 @@ class ManagerApprovalsTest {
   @Test
   void theFoundersApproveUnderTheFirstRulesAndTheViewsManagersUnderTheSecond() {
     ClusterConfig old =
-        ClusterConfig.builder("c")
-            .rulesVersion(1)
-            .managers(keys, 2)
-            .local(ClusterKeys.generate(1))
-            .build();
+        ReservedParameters.foundedUnder(
+            ClusterConfig.builder("c").managers(keys, 2).local(ClusterKeys.generate(1)).build(), 1);
+
     byte[] founders = new ManagerApprovals(old).approve(STATEMENT, keys);
     View changed =
         old.view().managedBy(new View.Managers(List.of(ManagerKey.generate().publicKey()), 1));

@@ -10,14 +10,14 @@ import org.junit.jupiter.api.Test;
 class RulesParameterTest {
   private static final ClusterKeys KEYS = ClusterKeys.generate(1);
 
-  private static ClusterConfig.Builder fourth() {
-    return ClusterConfig.builder("one").local(KEYS).faults(0).rulesVersion(RulesVersion.FOURTH);
+  private static ClusterConfig.Builder builder() {
+    return ClusterConfig.builder("one").local(KEYS).faults(0);
   }
 
   @Test
   void theKeysOfEarlierReleasesKeepTheValuesThatTheyKnow() {
-    ClusterConfig cluster = fourth().build();
-    assertThat(cluster.view().rulesVersion()).isEqualTo(RulesVersion.FOURTH);
+    ClusterConfig cluster = builder().build();
+    assertThat(cluster.view().rulesVersion()).isEqualTo(RulesVersion.NEWEST);
     assertThat(cluster.parameters())
         .containsEntry(ReservedParameters.RULES, "2")
         .containsEntry(ReservedParameters.LATER_RULES, "3");
@@ -27,11 +27,19 @@ class RulesParameterTest {
   @Test
   void onlyAReplicaRefusesUnknownRules() {
     ClusterConfig later =
-        fourth()
+        builder()
             .parameter(ReservedParameters.RULES_VERSION, "" + (RulesVersion.NEWEST + 1))
             .build();
     assertThat(later.view().rulesVersion()).isEqualTo(RulesVersion.NEWEST);
     assertThatThrownBy(() -> ReplicaSettings.embedded(0).checkAgainst(later))
         .hasMessageContaining("needs a later release");
+  }
+
+  @Test
+  void noProgramGetsEarlierRules() {
+    assertThat(builder().rulesVersion(4).build().view().hasNewestRules()).isTrue();
+    assertThatThrownBy(() -> builder().rulesVersion(3)).hasMessageContaining("cannot have 3");
+    assertThatThrownBy(() -> builder().rulesVersion(RulesVersion.NEWEST + 1))
+        .hasMessageContaining("cannot have");
   }
 }

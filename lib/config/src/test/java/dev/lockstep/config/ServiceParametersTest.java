@@ -18,7 +18,7 @@ class ServiceParametersTest {
   @TempDir private Path folder;
 
   private static ClusterConfig.Builder cluster() {
-    return ClusterConfig.builder("test").rulesVersion(1).hosts(KEYS, List.of("a"), 7000);
+    return ClusterConfig.builder("test").hosts(KEYS, List.of("a"), 7000);
   }
 
   private ClusterConfig read(String yaml) throws IOException {

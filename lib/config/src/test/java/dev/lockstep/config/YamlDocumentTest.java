@@ -25,10 +25,9 @@ class YamlDocumentTest {
   @BeforeEach
   void create() throws IOException {
     ClusterConfig cluster =
-        ClusterConfig.builder("test")
-            .rulesVersion(1)
-            .hosts(KEYS, Collections.nCopies(4, "a"), 7000)
-            .build();
+        ReservedParameters.foundedUnder(
+            ClusterConfig.builder("test").hosts(KEYS, Collections.nCopies(4, "a"), 7000).build(),
+            1);
     ClusterDirectory.create(folder, cluster, KEYS, Durability.DURABLE, (data, digest, id) -> {});
   }
 

@@ -284,11 +284,6 @@ public final class PeerLinks implements AutoCloseable {
     return origins.isCloned(replica);
   }
 
-  /** Whether the replica is connected in one of these versions. */
-  public boolean speaks(int replica, WireVersions wanted) {
-    return links.speaks(replica, wanted);
-  }
-
   /**
    * Whether what another replica sends is read. What it cannot send meanwhile it has to keep, or to
    * drop; if it is not read for long, the connection ends as if it were silent.

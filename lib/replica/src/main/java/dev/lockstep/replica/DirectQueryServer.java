@@ -9,7 +9,6 @@ import dev.lockstep.crypto.ReplicaSigner;
 import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.network.wire.HealthQuery;
 import dev.lockstep.network.wire.ProgressQuery;
-import dev.lockstep.network.wire.RulesQuery;
 import dev.lockstep.network.wire.ServiceRange;
 import dev.lockstep.network.wire.StatusQuery;
 import dev.lockstep.network.wire.VersionsQuery;
@@ -117,7 +116,6 @@ final class DirectQueryServer {
   private @Nullable String refusal(DirectQuery query) {
     if (!query.attest()) {
       return service instanceof DirectQueries
-              || asks(query, RulesQuery.QUESTION)
               || asks(query, HealthQuery.QUESTION)
               || asks(query, StatusQuery.QUESTION)
               || asks(query, ProgressQuery.QUESTION)
@@ -162,10 +160,7 @@ final class DirectQueryServer {
     }
 
     private void begin(Replica core) {
-      if (asks(query, RulesQuery.QUESTION)) {
-        finish(new DirectQuery.Answer(DirectQuery.Status.ANSWERED, RulesQuery.ANSWER.array()));
-        return;
-      } else if (asks(query, HealthQuery.QUESTION)) {
+      if (asks(query, HealthQuery.QUESTION)) {
         finish(new DirectQuery.Answer(DirectQuery.Status.ANSWERED, status.summary(core).encode()));
         return;
       } else if (asks(query, StatusQuery.QUESTION)) {

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 
-/** The service provider behind the deprecated forms of {@code ClusterDirectory.create}. */
+/** Makes the vote files of the replicas that {@code ClusterDirectory.create} writes. */
 @NullMarked
 public final class DiskVoteFiles implements VoteFiles {
   @Override

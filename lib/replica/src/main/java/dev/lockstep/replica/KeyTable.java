@@ -8,8 +8,8 @@ import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.rules.DeliveryRule;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.Limits;
-import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -115,7 +115,7 @@ final class KeyTable {
   void begin(Delivery delivery) {
     View view = delivery.view();
     capacity =
-        view == null || view.rulesVersion() < RulesVersion.THIRD
+        view == null || !GroupRule.IDEMPOTENCY_KEYS.holdsIn(view)
             ? 0
             : Math.min(MOST_BYTES, view.limits().replyCacheBytes());
     Undo undo = new Undo(delivery.instance(), time, age, new ArrayList<>(), new ArrayList<>());

@@ -28,7 +28,7 @@ public interface Links {
   void flush();
 
   /** Sends a question or an answer of the storage at once. False if the peer's release has none. */
-  boolean sendFrame(int peer, byte[] frame);
+  void sendFrame(int peer, byte[] frame);
 
   /** Connects to the replicas of a view for frames alone, before the core runs. It may block. */
   void openForRepairs(View view) throws IOException;

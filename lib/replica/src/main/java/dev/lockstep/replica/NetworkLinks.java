@@ -12,12 +12,9 @@ import dev.lockstep.network.contact.ContactServer;
 import dev.lockstep.network.contact.Demand;
 import dev.lockstep.network.contact.PassKey;
 import dev.lockstep.network.wire.DirectQuery;
-import dev.lockstep.network.wire.WireVersions;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
-import dev.lockstep.protocol.message.FetchEffects;
 import dev.lockstep.protocol.message.Message;
-import dev.lockstep.protocol.message.Seen;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
@@ -96,11 +93,8 @@ final class NetworkLinks implements Links {
     protocol.feed(core -> event.accept(server));
   }
 
-  /** An earlier release would count it as malformed, and only a faulty client can name one. */
   private void send(int peer, ContactFrame frame) {
-    if (peers.speaks(peer, WireVersions.FOURTH_RULES)) {
-      peers.send(peer, ContactCodec.encode(frame));
-    }
+    peers.send(peer, ContactCodec.encode(frame));
   }
 
   /** Listens for peers and connects to them. Returns the address. */
@@ -163,14 +157,7 @@ final class NetworkLinks implements Links {
 
   @Override
   public void send(int peer, Message.ReplicaMessage message) {
-    // An earlier release would count it as a malformed message.
-    boolean isKnown =
-        message instanceof Seen
-            ? peers.speaks(peer, WireVersions.FOURTH_RULES)
-            : !(message instanceof FetchEffects) || peers.speaks(peer, WireVersions.THIRD_RULES);
-    if (isKnown) {
-      peers.send(peer, Codec.encode(message));
-    }
+    peers.send(peer, Codec.encode(message));
   }
 
   @Override
@@ -204,14 +191,10 @@ final class NetworkLinks implements Links {
   }
 
   @Override
-  public boolean sendFrame(int peer, byte[] frame) {
+  public void sendFrame(int peer, byte[] frame) {
     PeerLinks links = Objects.requireNonNullElse(early, peers);
-    boolean isKnown = links.speaks(peer, WireVersions.THIRD_RULES);
-    if (isKnown) {
-      links.send(peer, frame);
-      links.flush();
-    }
-    return isKnown;
+    links.send(peer, frame);
+    links.flush();
   }
 
   @Override

@@ -106,50 +106,6 @@ public record ReplicaStatus(
         List.of());
   }
 
-  /**
-   * With the components of release 7ce7ce7, and empty values for the others.
-   *
-   * @deprecated use the canonical constructor
-   */
-  @Deprecated
-  public ReplicaStatus(
-      int replica,
-      State state,
-      int view,
-      View.Mode mode,
-      long regency,
-      int leader,
-      long lastDelivered,
-      long lag,
-      int pendingRequests,
-      List<Integer> connected,
-      int needed,
-      int clients,
-      String durability,
-      TransferStatus transfer) {
-    this(
-        replica,
-        "",
-        state,
-        null,
-        view,
-        mode,
-        regency,
-        leader,
-        lastDelivered,
-        lag,
-        pendingRequests,
-        connected,
-        needed,
-        clients,
-        durability,
-        true,
-        null,
-        "",
-        List.of(),
-        transfer);
-  }
-
   /** What a replica does. */
   public enum State {
     /** Takes part: votes if it is a member, follows if it is a learner of the view. */

@@ -19,7 +19,7 @@ import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.protocol.message.Statements;
-import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.View;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -158,7 +158,7 @@ final class RequestIntake {
       return requestVerifierOrNull.isValid(client, command);
     }
     return requestVerifierOrNull.isValid(client, KeyedCommand.command(command))
-        && (view.get().rulesVersion() >= RulesVersion.THIRD
+        && (GroupRule.IDEMPOTENCY_KEYS.holdsIn(view.get())
             || requestVerifierOrNull.isValid(client, command));
   }
 

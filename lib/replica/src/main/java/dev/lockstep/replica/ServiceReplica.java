@@ -280,17 +280,6 @@ public final class ServiceReplica implements AutoCloseable {
     }
 
     /**
-     * Says that this replica has run before and lost its votes.
-     *
-     * @deprecated this is the default; call {@link #firstStart} when a group is made
-     */
-    @Deprecated
-    public Builder afterLoss() {
-      first = false;
-      return this;
-    }
-
-    /**
      * Says which views the group has had: for a replica that joins it, or comes back with nothing,
      * when those whom the configuration names may not be there any more.
      */

@@ -12,7 +12,7 @@ import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.Domains;
-import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.CheckpointViews;
 import dev.lockstep.storage.CommandMarker;
@@ -140,7 +140,7 @@ final class ServiceVersions {
 
   /** Whether the code lacks the version of a view, which need not have come into force. */
   boolean mayLack(View view) {
-    return view.serviceVersion() > range.newest() && view.rulesVersion() >= RulesVersion.FOURTH;
+    return view.serviceVersion() > range.newest() && GroupRule.UNDONE_MIGRATIONS.holdsIn(view);
   }
 
   /**
@@ -185,7 +185,7 @@ final class ServiceVersions {
     } else if (to == before.ofView()) {
       return done;
     }
-    boolean goesOn = mayGoOn && batch.rulesVersion() >= RulesVersion.FOURTH;
+    boolean goesOn = mayGoOn && GroupRule.UNDONE_MIGRATIONS.holdsUnder(batch.rulesVersion());
     String failure = "";
     while (done < to && failure.isEmpty()) {
       marker.enter(new MessageContext(batch, new UUID(0, 0), 0, 0, RunningCommand.UPGRADE), 1);

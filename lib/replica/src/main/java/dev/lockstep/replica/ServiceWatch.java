@@ -37,7 +37,7 @@ final class ServiceWatch {
   private final CodeFindings findings;
   private final @Nullable StoredState stored;
   private final @Nullable StoredValues values;
-  private final boolean isUpgraded;
+
   private volatile long lastExecuted;
   private volatile boolean ended;
 
@@ -69,7 +69,7 @@ final class ServiceWatch {
                     divergence.instance(),
                     onFatal))
             : Optional.empty();
-    isUpgraded = given.data().filter(CommandMarker::exists).isEmpty();
+
     CommandMarker marker = openMarker(given);
     commands = new CommandWatch(given.self(), marker, given.stuckAfter(), executor::executing);
     EffectDigests digests = new EffectDigests(given.service(), stored, this::onFinal);
@@ -116,9 +116,7 @@ final class ServiceWatch {
       throw new IOException(refusal.get());
     }
     findings.begin(environment);
-    if (isUpgraded) {
-      core.onUpgraded();
-    }
+
     divergence.begin(core, found.checkpoint() == null ? 0 : found.checkpoint().instance(), loop);
   }
 

@@ -61,7 +61,7 @@ final class StorageLinks {
     return connected.stream().sorted().toList();
   }
 
-  /** Any thread. A peer of an earlier release counts as one that runs and has nothing to give. */
+  /** Any thread. */
   CompletableFuture<StorageFrame> ask(
       int peer, StorageFrame.Kind kind, long instance, byte[] payload) {
     Key key = new Key(peer, nextId.getAndIncrement());
@@ -71,12 +71,9 @@ final class StorageLinks {
         () -> {
           if (!connected.contains(peer)) {
             answer.cancel(false);
-          } else if (links.sendFrame(
-              peer, new StorageFrame(kind, key.id, instance, payload).encode())) {
-            loop.schedule(() -> expire(key), TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
           } else {
-            answer.complete(
-                new StorageFrame(StorageFrame.Kind.ANSWER, key.id, Long.MAX_VALUE, new byte[0]));
+            links.sendFrame(peer, new StorageFrame(kind, key.id, instance, payload).encode());
+            loop.schedule(() -> expire(key), TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
           }
         });
     return answer.whenComplete((frame, failure) -> pending.remove(key));

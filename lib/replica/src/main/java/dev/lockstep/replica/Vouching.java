@@ -90,8 +90,7 @@ final class Vouching {
       }
       return answer.orElse(
           new Answer(
-              Stage.UNVOUCHED,
-              "too few members gave the hash of their state; they may be busy, or run release 0.4"));
+              Stage.UNVOUCHED, "too few members gave the hash of their state; they may be busy"));
     } catch (IOException e) {
       return new Answer(Stage.UNVOUCHED, String.valueOf(e.getMessage()));
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.lockstep.api.KeyedCommand;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.port.Delivery;
@@ -22,7 +23,9 @@ class KeyTableTest {
   private static final UUID ONE = new UUID(1, 1);
   private static final UUID OTHER = new UUID(2, 2);
   private static final View SECOND =
-      ClusterConfig.builder("keys").local(ClusterKeys.generate(1)).rulesVersion(2).build().view();
+      ReservedParameters.foundedUnder(
+              ClusterConfig.builder("keys").local(ClusterKeys.generate(1)).build(), 2)
+          .view();
 
   private KeyTable table = new KeyTable(DeliveryRule.STANDARD);
   private View view = SECOND.withRulesVersion(3);

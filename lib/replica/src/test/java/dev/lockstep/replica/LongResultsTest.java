@@ -9,6 +9,7 @@ import dev.lockstep.api.Replier;
 import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Bundle;
@@ -197,10 +198,8 @@ class LongResultsTest {
   private ServiceResult resultUnderRules(long instance, int rules, int commands)
       throws InterruptedException {
     View view =
-        ClusterConfig.builder("one")
-            .local(ClusterKeys.generate(1))
-            .rulesVersion(rules)
-            .build()
+        ReservedParameters.foundedUnder(
+                ClusterConfig.builder("one").local(ClusterKeys.generate(1)).build(), rules)
             .view();
     List<Delivery.Command> all =
         ((ServiceWork.Batch) batch(instance, 1, commands)).delivery().commands();

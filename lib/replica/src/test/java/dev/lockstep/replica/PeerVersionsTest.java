@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.network.wire.WireVersions;
 import dev.lockstep.protocol.view.View;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,9 @@ class PeerVersionsTest {
   @Test
   void theSwitchToTheNewestRulesShutsOutTheReplicasThatLackThem() {
     View fourth =
-        ClusterConfig.builder("one").local(ClusterKeys.generate(1)).rulesVersion(4).build().view();
+        ReservedParameters.foundedUnder(
+                ClusterConfig.builder("one").local(ClusterKeys.generate(1)).build(), 4)
+            .view();
     WireVersions after = WireVersions.knowing(fourth.withRulesVersion(5));
 
     assertThat(WireVersions.knowing(fourth).contains(RELEASE_0_6)).isTrue();

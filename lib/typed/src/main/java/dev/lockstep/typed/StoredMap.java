@@ -2,6 +2,7 @@ package dev.lockstep.typed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.lockstep.api.ExecutionRule;
 import dev.lockstep.api.SortedStore;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -23,8 +24,6 @@ import org.jspecify.annotations.NullMarked;
 @SuppressWarnings("unchecked") // the codecs were made for K and V
 @NullMarked
 public final class StoredMap<K, V> {
-  /** Under earlier rules of the group, every range with reversed bounds is empty. */
-  private static final int RULES_THAT_CHECK_BOUNDS = 4;
 
   private final Scope scope;
   private final String name;
@@ -177,7 +176,7 @@ public final class StoredMap<K, V> {
   }
 
   private boolean checksBounds() {
-    return scope.rulesVersion() >= RULES_THAT_CHECK_BOUNDS;
+    return ExecutionRule.CHECKED_RANGES.holdsUnder(scope.rulesVersion());
   }
 
   byte[] encode(K key) {

@@ -2,6 +2,7 @@ package dev.lockstep.typed;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.lockstep.api.ExecutionRule;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.TimerFailure;
 import java.util.HashMap;
@@ -17,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class TimerFiring {
   /** How many fire before the commands of one batch. Logs depend on this number. */
   static final int PER_BATCH = 500;
-
-  /** Under earlier rules of the group, a batch fires all timers that are due. */
-  private static final int RULES_WITH_PORTIONS = 4;
 
   private static final int PER_SCAN = 1024;
   private static final long RETRY_MICROS = TimeUnit.MINUTES.toMicros(1);
@@ -51,7 +49,7 @@ final class TimerFiring {
   /** Fires this batch's timers. */
   void fireDue(Replier.Outbox outbox) {
     long now = scope.context().timestampMicros();
-    boolean isBounded = scope.context().rulesVersion() >= RULES_WITH_PORTIONS;
+    boolean isBounded = ExecutionRule.BOUNDED_TIMERS.holdsIn(scope.context());
 
     while (queue.nextMicros() <= now) {
       List<byte[]> due = queue.due(now, isBounded ? PER_BATCH : PER_SCAN);

@@ -241,16 +241,6 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
       return this;
     }
 
-    /**
-     * Takes the limits of release 7ce7ce7.
-     *
-     * @deprecated use {@link #limits(Limits)}
-     */
-    @Deprecated
-    public Builder<S> limits(View.Limits old) {
-      return limits(old.toCurrent());
-    }
-
     /** Patience of the replicas. */
     public Builder<S> timing(ReplicaConfig.Timing timing) {
       this.timing = timing;

@@ -1,19 +1,15 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.cli.cluster.OwnedFolder;
 import dev.lockstep.cli.web.GroupPage;
 import dev.lockstep.cli.web.ServedGroup;
-import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.http.Route;
 import dev.lockstep.launch.ProcessSpec;
-import dev.lockstep.launch.ReplicaProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -53,32 +49,11 @@ public interface Application {
   default void afterDown(Path replicaFolder) throws IOException {}
 
   /**
-   * Whether this is a cluster folder of the application, or a replica or client folder in one.
-   *
-   * @deprecated implement {@link #extension}, or {@link #extensionIn}
-   */
-  @Deprecated
-  default boolean owns(Path folder) throws IOException {
-    return false;
-  }
-
-  /**
    * The background processes of a cluster folder that belong on this machine, for {@link
    * BackgroundProcesses}.
    */
   default List<ProcessSpec> processes(Path clusterFolder) throws IOException {
     return List.of();
-  }
-
-  /**
-   * The command that runs a replica in a folder that this application {@link #owns}, if {@code view
-   * add} and {@code view replace} are to start it with that instead of {@code lockstep replica}.
-   *
-   * @deprecated implement {@link GroupExtension#nodes}
-   */
-  @Deprecated
-  default Optional<Function<ReplicaDirectory, ReplicaProcesses.Command>> replicaCommand() {
-    return Optional.empty();
   }
 
   /**
@@ -98,7 +73,7 @@ public interface Application {
    * @param folder of a cluster, a replica or a client
    */
   default Optional<GroupExtension> extensionIn(Path folder) throws IOException {
-    return owns(folder) ? Optional.of(new OwnedFolder(this)) : Optional.empty();
+    return Optional.empty();
   }
 
   /**
@@ -128,25 +103,5 @@ public interface Application {
   /** Starts a web page that shows a group on a free port, if this application has one. */
   default Optional<GroupPage> page(Path clusterFolder) throws IOException {
     return Optional.empty();
-  }
-
-  /**
-   * Called before a core command works on a folder that this application {@link #owns}. The default
-   * refuses every command, because another service would corrupt the application's state.
-   *
-   * @throws IOException to refuse, with a message that names the command to use instead
-   * @deprecated implement {@link GroupExtension#checkCommand}
-   */
-  @Deprecated
-  default void checkUse(CoreCommand command, Path folder) throws IOException {
-    String instead =
-        switch (command) {
-          case UP -> "up";
-          case DOWN -> "down";
-          case ROLL, REPLICA, CLIENT -> "--help";
-        };
-    throw new IOException(
-        "%s belongs to the application '%s'; use 'lockstep %s %s'"
-            .formatted(folder, name(), name(), instead));
   }
 }

@@ -2,7 +2,6 @@ package dev.lockstep.cli;
 
 import dev.lockstep.cli.cluster.LedgeredExtension;
 import dev.lockstep.cli.cluster.NodeProcesses;
-import dev.lockstep.cli.cluster.OwnedFolder;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
@@ -76,13 +75,9 @@ public final class Applications {
   public static Optional<Function<ReplicaDirectory, ReplicaProcesses.Command>> replicaCommand(
       Path folder) throws IOException {
     GroupExtension extension = markedIn(folder).orElseGet(() -> byParameters(folder));
-    return extension instanceof OwnedFolder owned
-        ? owned.replicaCommand()
-        : extension
-            .nodes()
-            .map(
-                nodes ->
-                    replica -> new ReplicaProcesses.Command(nodes.of(replica).arguments(), null));
+    return extension
+        .nodes()
+        .map(nodes -> replica -> new ReplicaProcesses.Command(nodes.of(replica).arguments(), null));
   }
 
   /** What applications add to the core commands for the group of this folder. */

@@ -53,7 +53,7 @@ public interface GroupExtension {
     return nodes().isEmpty();
   }
 
-  /** A restore under rules version 2 or later raises the service's version to at least this. */
+  /** A restore raises the service's version to at least this. */
   default int serviceVersionAfterRestore() {
     return 1;
   }
@@ -147,14 +147,6 @@ public interface GroupExtension {
 
   /** Checks a backup's service folder before a restore changes anything. */
   default void checkFiles(InputStream snapshot, Path folder) throws IOException {}
-
-  /**
-   * What the application would silently get wrong after a restore under rules version 1, if
-   * anything. Such a restore needs {@code --accept-loss}.
-   */
-  default Optional<String> dangerUnderFirstRules() {
-    return Optional.empty();
-  }
 
   /** What an operator must know before a restore, one sentence each. */
   default List<String> restoreWarnings() {

@@ -4,7 +4,6 @@ import dev.lockstep.cli.managers.QuotaOptions;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.DiskQuota;
 import dev.lockstep.cli.options.UnsupportedOptions;
-import dev.lockstep.cli.view.ViewUpgradeRulesCommand;
 import dev.lockstep.cli.view.WeightsCommand;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
@@ -14,7 +13,6 @@ import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.config.Units;
 import dev.lockstep.launch.JavaOptions;
 import dev.lockstep.protocol.view.Limits;
-import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.Weights;
 import java.io.IOException;
@@ -190,7 +188,7 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
 
   private ClusterDirectory create() throws IOException {
     options.refuseWithJoin("--replicas");
-    int rules = options.rulesVersion();
+
     if (canStoreOnDisk()) {
       options.allowStoreOnDisk();
     }
@@ -200,7 +198,7 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
         name,
         count,
         (builder, keys) -> {
-          configure(builder, rules, quota);
+          configure(builder, quota);
           check(builder.build(), options.durability());
         });
   }
@@ -217,23 +215,13 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
     return names;
   }
 
-  /**
-   * The version of the application's service in a new group, if the group's rules have versions.
-   */
+  /** The version of the application's service in a new group. */
   protected int firstServiceVersion() {
     return 1;
   }
 
-  /**
-   * The same for a group under this version of the rules, in which an earlier release may take
-   * part.
-   */
-  protected int firstServiceVersion(int rules) {
-    return firstServiceVersion();
-  }
-
   /** How long all replicas of a new group wait for a leader; zero leaves it to each replica. */
-  protected Duration firstRequestTimeout(int rules) {
+  protected Duration firstRequestTimeout() {
     return Duration.ZERO;
   }
 
@@ -333,8 +321,8 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
     return count;
   }
 
-  private void configure(ClusterConfig.Builder builder, int rules, Map<String, String> quota) {
-    builder.mode(mode()).window(window).limits(limits(rules)).tls(!noTls);
+  private void configure(ClusterConfig.Builder builder, Map<String, String> quota) {
+    builder.mode(mode()).window(window).limits(limits()).tls(!noTls);
     if (faults != null) {
       builder.faults(faults);
     }
@@ -360,21 +348,15 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
     if (named.containsKey(ReservedParameters.RULES)
         || named.containsKey(ReservedParameters.LATER_RULES)
         || named.containsKey(ReservedParameters.RULES_VERSION)) {
-      throw bad("--parameter cannot name " + ReservedParameters.RULES + "; use --rules");
+      throw bad("--parameter cannot name " + ReservedParameters.RULES);
     }
     if (named.containsKey(ReservedParameters.STORE)) {
       throw bad("--parameter cannot name " + ReservedParameters.STORE + "; use --store");
     }
-    if (rules >= RulesVersion.THIRD && firstServiceVersion(rules) > 1) {
-      named.putIfAbsent(ReservedParameters.SERVICE_VERSION, "" + firstServiceVersion(rules));
+    if (firstServiceVersion() > 1) {
+      named.putIfAbsent(ReservedParameters.SERVICE_VERSION, "" + firstServiceVersion());
     }
-    quota.forEach(
-        (key, value) -> {
-          // Replicas of earlier releases would ignore the reserved one.
-          if (rules > RulesVersion.FIRST || !key.equals(ReservedParameters.QUOTA)) {
-            named.putIfAbsent(key, value);
-          }
-        });
+    quota.forEach(named::putIfAbsent);
     if (named.containsKey(GroupExtension.LEDGER)
         && (crashOnly || options.durability() != Durability.DURABLE)) {
       throw bad("a ledger needs a Byzantine group with durability 'durable': no other one signs");
@@ -388,8 +370,8 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
     builder.weights(Weights.of(equal.mode(), equal.faults(), equal.leaderOrder(), heavy));
   }
 
-  private Limits limits(int rules) {
-    LimitsBuilder limits = LimitsBuilder.defaults().requestTimeout(firstRequestTimeout(rules));
+  private Limits limits() {
+    LimitsBuilder limits = LimitsBuilder.defaults().requestTimeout(firstRequestTimeout());
     if (signed) {
       limits.authentication(View.RequestAuthentication.SIGNED);
     }
@@ -463,10 +445,6 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
         out.println(
             "An owner who runs 'lockstep client-authority' certifies clients too, once all have its cluster.yaml.");
       }
-    }
-    if (cluster.view().rulesVersion() == RulesVersion.FIRST) {
-      out.printf(
-          "The group starts under %s.%n", ViewUpgradeRulesCommand.describe(RulesVersion.FIRST));
     }
     if (!heavy.isEmpty() && !spec.commandLine().getParseResult().hasMatchedOption("--window")) {
       out.println(

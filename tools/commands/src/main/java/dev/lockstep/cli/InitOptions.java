@@ -9,6 +9,7 @@ import dev.lockstep.config.Hosts;
 import dev.lockstep.config.Owner;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.storage.ReplicaLog;
+import dev.lockstep.storage.rolling.DiskIndexes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -84,11 +85,6 @@ public final class InitOptions extends PlacementOptions {
     return join != null;
   }
 
-  /** The version of the rules under which the group starts. */
-  public int rulesVersion() throws IOException {
-    return rules.version(join == null ? List.of() : join);
-  }
-
   /** Whether the owners of the replicas are the managers, and not one new key. */
   public boolean ownersManage() {
     return managers == Managers.MEMBERS;
@@ -127,8 +123,7 @@ public final class InitOptions extends PlacementOptions {
         throw bad(
             "'" + spec.qualifiedName() + "' does not support --store disk; leave that option out");
       }
-      StoreKind.requireDisk(
-          rulesVersion(), "leave out --rules, and upgrade all replicas in --join", directory());
+      DiskIndexes.find().requireUsable(directory());
     }
     List<Owner> owners = owners();
     if (ownersManage() && owners.size() < 2) {
@@ -183,11 +178,11 @@ public final class InitOptions extends PlacementOptions {
 
   private ClusterConfig build(String name, Consumer<ClusterConfig.Builder> settings)
       throws IOException {
+    rules.check();
     try {
       ClusterConfig.Builder builder =
-          ClusterConfig.builder(name)
-              .rulesVersion(rulesVersion())
-              .quota(0); // each command fits its own
+          ClusterConfig.builder(name).quota(0); // each command fits its own
+
       settings.accept(builder);
       return builder.build();
     } catch (IllegalArgumentException e) {

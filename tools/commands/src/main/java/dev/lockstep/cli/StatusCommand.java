@@ -11,7 +11,7 @@ import dev.lockstep.cli.health.ReplicaVersions;
 import dev.lockstep.cli.health.ServiceCodeLines;
 import dev.lockstep.cli.managers.DefaultQuota;
 import dev.lockstep.cli.options.BuildVersion;
-import dev.lockstep.cli.view.ViewUpgradeRulesCommand;
+import dev.lockstep.cli.upgrade.Upgrades;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Contact;
@@ -291,8 +291,8 @@ public final class StatusCommand implements Callable<Integer> {
             row.path("replica").asText(), Text.printable(row.path("reason").asText()));
       }
       JsonNode alsoLost = row.path("alsoLost");
-      // Replicas of release 1e4b0723 do not report needsRestore.
-      if (row.path("needsRestore").asBoolean(alsoLost.size() + 1 > Math.max(1, faults))) {
+
+      if (row.path("needsRestore").asBoolean()) {
         out.printf(
             "Replica %s has lost its votes%s: the group cannot recover by itself. Put"
                 + " the data back, or restore a backup.%n",
@@ -327,7 +327,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     out.printf(
         "The group runs under %s.%n",
-        hasManagers ? ViewUpgradeRulesCommand.describe(rules) : "rules version " + rules);
+        hasManagers ? Upgrades.describe(rules) : "rules version " + rules);
     DefaultQuota.remindIfNone(directory, found, out);
     out.flush();
   }

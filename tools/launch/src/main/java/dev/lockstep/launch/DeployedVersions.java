@@ -59,11 +59,7 @@ public final class DeployedVersions {
             ready.add(id);
           } else {
             lacking.add(
-                "replica "
-                    + id
-                    + range
-                        .map(each -> " has " + each)
-                        .orElse(" runs an older release or does not answer"));
+                "replica " + id + range.map(each -> " has " + each).orElse(" does not answer"));
           }
         });
     boolean isQuorum = Quorum.isFormed(view, ready);

@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.NullMarked;
 
 /** Asks the replicas for their health as a client, without their admin endpoints. Thread-safe. */
@@ -19,11 +18,7 @@ import org.jspecify.annotations.NullMarked;
 public final class GroupHealth {
   private static final long ANSWER_SECONDS = 1;
 
-  /** Release 0.4 may pass the query to its service, which logs an error each time. */
-  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(20);
-
   private final ServiceProxy proxy;
-  private final Map<Integer, Long> misunderstoodAt = new ConcurrentHashMap<>();
 
   public GroupHealth(ServiceProxy proxy) {
     this.proxy = proxy;
@@ -36,11 +31,10 @@ public final class GroupHealth {
   public CompletableFuture<SortedMap<Integer, List<String>>> unfit() {
     View view = proxy.view();
     Map<Integer, HealthQuery> answers = new ConcurrentHashMap<>();
-    misunderstoodAt.values().removeIf(at -> System.nanoTime() - at > RETRY_NANOS);
+
     return CompletableFuture.allOf(
             view.everybody()
                 .map(View.Member::replica)
-                .filter(id -> !misunderstoodAt.containsKey(id))
                 .map(
                     id ->
                         ask(id).thenAccept(answer -> answer.ifPresent(own -> answers.put(id, own))))
@@ -52,15 +46,7 @@ public final class GroupHealth {
     return proxy
         .askOne(id, HealthQuery.QUESTION.array())
         .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
-        .handle(
-            (bytes, failure) -> {
-              Optional<HealthQuery> answer =
-                  failure == null ? HealthQuery.decode(bytes) : Optional.empty();
-              if (answer.isEmpty() && !(failure instanceof TimeoutException)) {
-                misunderstoodAt.put(id, System.nanoTime());
-              }
-              return answer;
-            });
+        .handle((bytes, failure) -> failure == null ? HealthQuery.decode(bytes) : Optional.empty());
   }
 
   /** A replica is believed about itself. About another one, it takes more than f members. */

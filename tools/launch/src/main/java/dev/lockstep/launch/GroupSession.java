@@ -16,7 +16,6 @@ import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.client.ClientConfig.Timing;
 import dev.lockstep.protocol.rules.ViewChangeRule;
-import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.Signed;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
@@ -273,9 +272,7 @@ public final class GroupSession implements AutoCloseable {
     if (next.serviceVersion() > base.serviceVersion()) {
       new DeployedVersions(this).require(next.serviceVersion(), assumesUpgraded);
     }
-    if (!assumesUpgraded
-        && (next.serviceVersion() == base.serviceVersion()
-            || next.rulesVersion() > RulesVersion.THIRD)) {
+    if (!assumesUpgraded) {
       UpgradeCheck.run(this, base, wanted);
     }
     listener.check(this, wanted);

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.lockstep.client.GroupManager;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
-import dev.lockstep.network.wire.HealthQuery;
 import dev.lockstep.network.wire.StatusQuery;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.View;
@@ -58,21 +57,8 @@ public final class GroupSurveyor implements AutoCloseable {
   public CompletableFuture<Optional<ObjectNode>> status(int id, View view) {
     return ask(id, StatusQuery.QUESTION)
         .handle(
-            (answer, failure) -> {
-              Optional<ObjectNode> status =
-                  failure == null ? RemoteStatus.read(id, view, answer) : Optional.empty();
-              return status.isPresent() || failure instanceof TimeoutException
-                  ? CompletableFuture.completedFuture(status)
-                  : ofEarlierRelease(id, view);
-            })
-        .thenCompose(status -> status);
-  }
-
-  private CompletableFuture<Optional<ObjectNode>> ofEarlierRelease(int id, View view) {
-    return ask(id, HealthQuery.QUESTION)
-        .exceptionally(failure -> new byte[0])
-        .thenApply(
-            answer -> HealthQuery.decode(answer).map(health -> RemoteStatus.of(id, view, health)));
+            (answer, failure) ->
+                failure == null ? RemoteStatus.read(id, view, answer) : Optional.empty());
   }
 
   private CompletableFuture<byte[]> ask(int id, Bytes question) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.lockstep.network.wire.HealthQuery;
 import dev.lockstep.network.wire.StatusQuery;
 import dev.lockstep.protocol.view.LeasePolicy;
 import dev.lockstep.protocol.view.View;
@@ -83,29 +82,6 @@ final class RemoteStatus {
           "remedy");
     }
     return Optional.of(status);
-  }
-
-  /** The little that release 0.5 says. It names a member as missing only after 10 s. */
-  static ObjectNode of(int replica, View view, HealthQuery health) {
-    ObjectNode status =
-        JSON.createObjectNode()
-            .put("replica", replica)
-            .put("version", "0.5.0-SNAPSHOT")
-            .put("state", health.codes().isEmpty() ? "running" : health.codes().get(0))
-            .put("healthy", health.counts() && health.codes().isEmpty())
-            .put("takesPart", health.codes().stream().allMatch("diverged"::equals));
-    for (String key : List.of("available", "working")) {
-      putMembers(status, key, view, id -> id != replica && !health.missing().contains(id));
-    }
-    ArrayNode conditions = status.putArray("conditions");
-    for (String code : health.codes()) {
-      conditions
-          .addObject()
-          .put("code", code)
-          .put("message", "its release gives no details")
-          .put("remedy", "Run 'lockstep status' on its machine.");
-    }
-    return status;
   }
 
   private static void putMembers(

@@ -1,7 +1,7 @@
 package dev.lockstep.launch;
 
 import dev.lockstep.network.wire.VersionsQuery;
-import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.View;
 import java.util.Collections;
 import java.util.List;
@@ -24,7 +24,7 @@ public final class SwitchOutcome {
    */
   public static void require(GroupSession group) throws InterruptedException {
     View view = group.manager().view();
-    if (view.rulesVersion() < RulesVersion.FOURTH || view.serviceVersion() == 1) {
+    if (!GroupRule.UNDONE_MIGRATIONS.holdsIn(view) || !view.hasLaterService()) {
       return;
     }
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(group.timeoutSeconds());

@@ -146,7 +146,7 @@ public final class Report {
             : "# Performance\n\n" + BEGIN + "\n" + END + "\n";
     fill(page, text, toMarkdown(plots.keySet()));
     Map<String, Object> baseline = results.toMap();
-    baseline.remove("goals");
+
     ObjectMapper json = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
     Files.writeString(
         folder.resolve("performance-baseline.json"), json.writeValueAsString(baseline) + "\n");

@@ -147,8 +147,7 @@ public final class Results {
       figures.add(toMap(cell));
     }
     map.put("figures", figures);
-    // Deprecated. The key stays for scripts that read it.
-    map.put("goals", Goals.of(this).stream().map(Goals.Row::toMap).toList());
+
     Map<String, String> why = new LinkedHashMap<>();
     failures.forEach((side, reason) -> why.put(side.name(), reason));
     map.put("failures", why);

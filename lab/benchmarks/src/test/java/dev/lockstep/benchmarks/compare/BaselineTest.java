@@ -89,7 +89,7 @@ class BaselineTest {
   }
 
   @Test
-  void goalsAreOnlyInTheJsonOutput() throws IOException {
+  void aReportHasFiguresAndNoGoals() throws IOException {
     Results results = results(900_000, 0.10, 0.11, 0.12);
     results.add(0, Sides.lockstep(1, false), Vital.FAILOVER, 700);
     results.add(0, Sides.lockstep(1, true), LOAD, figure(1234));
@@ -102,7 +102,6 @@ class BaselineTest {
         .contains("| Lockstep, Byzantine, fsync | 4 | 0 B, 200 clients | 1,234 ");
     assertThat(folder.resolve("performance-baseline.json")).content().doesNotContain("goal");
     assertThat(report.toText()).doesNotContainIgnoringCase("goal").contains("leader crash");
-    assertThat(results.toMap()).containsKey("goals");
   }
 
   @Test

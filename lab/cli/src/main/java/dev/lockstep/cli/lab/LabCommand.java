@@ -263,7 +263,7 @@ final class LabCommand implements Callable<Integer> {
   }
 
   private View leased(View view) {
-    View current = view.withRulesVersion(RulesVersion.SECOND);
+    View current = view.withRulesVersion(RulesVersion.NEWEST);
     long micros = lease.micros(spec, current);
     return micros == 0 ? view : LeasePolicy.with(current, micros);
   }

@@ -36,7 +36,7 @@ class BenchCommandTest {
   @Test
   void badOptionsAreRefusedInOneSentence() {
     refused("--faults is 2 but 4 replicas", "bench", "--faults", "2");
-    refused("Invalid value for option '--reply-bytes'", "bench", "--reply", "lots");
+    refused("Invalid value for option '--reply-bytes'", "bench", "--reply-bytes", "lots");
     refused("--processes is 3 but must be 1, or 5", "bench", "--processes", "3");
     refused("--rate is 0 but must be at least 1", "bench", "--rate", "0");
     refused("--reads is 101 but must be 0 to 100", "bench", "--reads", "101");
@@ -55,7 +55,7 @@ class BenchCommandTest {
             "1",
             "--clients",
             "2",
-            "--warmup",
+            "--warm-up",
             "0",
             "--seconds",
             "1",

@@ -107,7 +107,7 @@ class SimCommandTest {
         "1",
         "--replicas",
         "3",
-        "--tolerate",
+        "--faults",
         "1",
         "--mode",
         "bft");

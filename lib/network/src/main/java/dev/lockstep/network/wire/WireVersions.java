@@ -10,23 +10,15 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record WireVersions(int oldest, int newest) {
-  /** This release's versions. The oldest stays 6 for as long as release 1e4b0723 is supported. */
-  public static final WireVersions SUPPORTED = new WireVersions(6, Greeting.VERSION);
+  /** Between clients and replicas. */
+  public static final WireVersions SUPPORTED = new WireVersions(Greeting.VERSION, Greeting.VERSION);
 
   /**
-   * Between replicas. Version 7 has the bytes of version 6, and says that its speaker knows rules
-   * version 2. Version 8 says the same of rules version 3, and adds the comparison of effects.
-   * Version 9 says it of rules version 4, and its greetings name the generation and the process.
-   * Each later version of the rules takes the next number.
+   * Between replicas, from release 0.6 on. Each version of the rules takes the next number, so that
+   * a replica says which ones it knows.
    */
   public static final WireVersions PEERS =
-      new WireVersions(SUPPORTED.oldest, ofRules(RulesVersion.NEWEST));
-
-  /** Between replicas that know rules version 3 and compare effects. */
-  public static final WireVersions THIRD_RULES = new WireVersions(8, PEERS.newest);
-
-  /** Between the replicas of a group under rules version 4. */
-  public static final WireVersions FOURTH_RULES = new WireVersions(9, PEERS.newest);
+      new WireVersions(Greeting.ORIGIN_VERSION, ofRules(RulesVersion.NEWEST));
 
   /**
    * The versions of the replicas that know a view's rules. Another replica could take a state from

@@ -24,7 +24,6 @@ import dev.lockstep.protocol.replica.checkpoint.StallCheckpoints;
 import dev.lockstep.protocol.replica.delivery.Deliverer;
 import dev.lockstep.protocol.replica.delivery.EffectComparison;
 import dev.lockstep.protocol.replica.delivery.ExecutionQueue;
-import dev.lockstep.protocol.replica.delivery.ResultComparison;
 import dev.lockstep.protocol.replica.delivery.RunAhead;
 import dev.lockstep.protocol.replica.facts.Handover;
 import dev.lockstep.protocol.replica.lease.LeaseGrantor;
@@ -121,7 +120,7 @@ final class Assembly extends AllFacts {
   final ExecutionQueue executing;
   final RunAhead runAhead;
   final Deliverer deliverer;
-  final ResultComparison comparison;
+
   final EffectComparison effects;
   final Startup startup;
   final Inbox inbox;
@@ -253,7 +252,7 @@ final class Assembly extends AllFacts {
     decisions = decisions();
 
     deliverer = deliverer();
-    comparison = new ResultComparison(views, voice, out);
+
     effects = new EffectComparison(views, clock, voice, out, costs, rules.effects());
 
     startup = startup();

@@ -124,9 +124,7 @@ final class Inbox implements MessageHandler {
 
   @Override
   public void onResults(int from, Message.Results results) {
-    if (!parts.effects.isComparedWith(from)) {
-      parts.comparison.onResults(from, results);
-    }
+    // Only replicas of release 0.6 send it, and they compare effects too.
   }
 
   @Override

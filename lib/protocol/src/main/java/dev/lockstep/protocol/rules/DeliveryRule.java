@@ -1,7 +1,7 @@
 package dev.lockstep.protocol.rules;
 
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.Limits;
-import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 
 /** What delivery decides about sequences and about ordered time (RULES 7, 9, 10). */
@@ -9,11 +9,17 @@ public interface DeliveryRule {
   DeliveryRule STANDARD = new DeliveryRule() {};
 
   /**
-   * The rules of release 7ce7ce7. A group that it made keeps them for life, so that each replica
-   * gets the same state from the old log, from whichever checkpoint it starts.
+   * The rules of release 7ce7ce7. A group that it made keeps them until it has {@link
+   * GroupRule#SHARED_SESSION_LIMITS}, so that each replica gets the same state from the old log,
+   * from whichever checkpoint it starts.
    */
   DeliveryRule LEGACY =
       new DeliveryRule() {
+        @Override
+        public DeliveryRule in(View view) {
+          return GroupRule.SHARED_SESSION_LIMITS.holdsIn(view) ? STANDARD : this;
+        }
+
         @Override
         public boolean isFarAhead(long groupMicros, long proposed) {
           return false;
@@ -35,6 +41,11 @@ public interface DeliveryRule {
 
   /** More than the longest timeout and any sensible clock bound. */
   long FAR_AHEAD_MICROS = 60_000_000;
+
+  /** The rules for the instances that this view orders. */
+  default DeliveryRule in(View view) {
+    return this;
+  }
 
   /** Whether the sequence was executed already; it must never be executed again (RULES 10). */
   default boolean isDuplicate(long lastExecuted, long sequence) {
@@ -87,7 +98,7 @@ public interface DeliveryRule {
 
   /** Whether a time that is ahead keeps the clocks' speed, until the managers correct it (F96). */
   default boolean keepsSpeed(View view) {
-    return view.rulesVersion() >= RulesVersion.FOURTH;
+    return GroupRule.STEADY_TIME.holdsIn(view);
   }
 
   /**
@@ -100,7 +111,7 @@ public interface DeliveryRule {
 
   /** Whether idempotency keys age by the sessions' clock, and outlast them (RULES 57, F97). */
   default boolean keysOutlastSessions(View view) {
-    return view.rulesVersion() >= RulesVersion.FOURTH;
+    return GroupRule.KEYS_OUTLAST_SESSIONS.holdsIn(view);
   }
 
   /** Whether so many sessions or OPENs leave room only for clients that have few. */

@@ -1,6 +1,6 @@
 package dev.lockstep.protocol.rules;
 
-import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.View;
 import org.jspecify.annotations.NullMarked;
 
@@ -68,7 +68,7 @@ public interface ProgressRule {
    * all others (trace F51). The answer is replicated state.
    */
   default boolean rationsChanges(View view) {
-    return view.rulesVersion() == RulesVersion.FIRST;
+    return !GroupRule.ALL_CHANGES_EXAMINED.holdsIn(view);
   }
 
   /** Whether a RECONFIGURE must be placed where rationing cannot displace it. */

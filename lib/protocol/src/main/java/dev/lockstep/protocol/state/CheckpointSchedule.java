@@ -6,7 +6,7 @@ import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.bytes.ReplicatedPart;
-import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.View;
 
 /**
@@ -88,7 +88,7 @@ public final class CheckpointSchedule implements ReplicatedPart {
    * Whether turns may be left out in this view. Replicas under the first rules expect every turn.
    */
   public boolean growsIn(View view) {
-    return grows && view.rulesVersion() > RulesVersion.FIRST;
+    return grows && GroupRule.GROWING_CHECKPOINT_INTERVAL.holdsIn(view);
   }
 
   /** Roughly how much was logged up to the last instance. */

@@ -78,6 +78,11 @@ public final class GroupTime {
         : new Reading(before.micros + Math.max(1, step), Math.max(before.pace, proposed));
   }
 
+  /** The view that orders an instance, if it is known. */
+  @Nullable View viewAt(long at) {
+    return views.apply(at);
+  }
+
   private @Nullable View steadyViewOrNull(long at) {
     View view = views.apply(at);
     return view != null && rule.keepsSpeed(view) ? view : null;

@@ -18,7 +18,7 @@ import java.util.Map;
 final class LiveSessions {
   static final int REMEMBERED = 4;
 
-  private final long most;
+  private long most;
   private final SessionMap<LiveSession> byId = new SessionMap<>();
   private final Line<LiveSession> longestIdleFirst = new Line<>();
 
@@ -34,7 +34,7 @@ final class LiveSessions {
    * @param limit how many sessions there may be
    * @param remembered digests that there is room for, for each of them
    */
-  LiveSessions(int limit, int remembered) {
+  void setRoom(int limit, int remembered) {
     most = (long) remembered * limit;
   }
 

@@ -14,6 +14,7 @@ import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.rules.DeliveryRule;
 import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.View;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -37,6 +38,9 @@ public final class Sessions implements ReplicatedPart {
 
   private final Limits limits;
   private final DeliveryRule rule;
+
+  /** The rules of the last delivered instance, for the limits on sessions. */
+  private DeliveryRule limiting;
 
   private final LiveSessions sessions;
   private final Opens<Long> opens = new Opens<>();
@@ -66,10 +70,15 @@ public final class Sessions implements ReplicatedPart {
     this.limits = limits;
     this.rule = rule;
     time = new GroupTime(rule);
-    sessions =
-        new LiveSessions(
-            limits.sessions(),
-            rule.rememberedPerSession(LiveSessions.REMEMBERED, limits.sessionWindow()));
+    sessions = new LiveSessions();
+    limitBy(rule);
+  }
+
+  private void limitBy(DeliveryRule inForce) {
+    limiting = inForce;
+    sessions.setRoom(
+        limits.sessions(),
+        inForce.rememberedPerSession(LiveSessions.REMEMBERED, limits.sessionWindow()));
   }
 
   /** Requests of this kind are executed by the protocol itself, in this way. */
@@ -112,6 +121,8 @@ public final class Sessions implements ReplicatedPart {
   }
 
   private void advanceTime(Batch batch, List<Long> ended) {
+    View view = time.viewAt(batch.instance());
+    limitBy(view == null ? rule : rule.in(view));
     long before = time.micros();
     time.advance(batch.instance(), batch.header().timestampMicros());
     sessionTimeMicros += rule.sessionTimeStep(before, time.micros());
@@ -221,7 +232,7 @@ public final class Sessions implements ReplicatedPart {
 
   /** The last tenth is for those who have few: else some who open many would shut out the rest. */
   private boolean hasRoom(int total, int own) {
-    boolean crowded = rule.isCrowded(total, limits.sessions());
+    boolean crowded = limiting.isCrowded(total, limits.sessions());
     return total < limits.sessions() && own < limits.sessionsPerClient() && (!crowded || own < FEW);
   }
 
@@ -431,6 +442,7 @@ public final class Sessions implements ReplicatedPart {
       before = session.activityMicros();
       sessions.add(session);
     }
+    limitBy(rule); // the state may be from before a switch
     if (sessions.isOverfull()) {
       throw in.refuse("too many requests are remembered");
     }

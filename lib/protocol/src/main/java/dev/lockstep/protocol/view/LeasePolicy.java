@@ -19,9 +19,7 @@ public final class LeasePolicy {
 
   /** The length in microseconds, or 0 if the view has no leases. */
   public static long of(View view) {
-    return view.byzantine() || view.rulesVersion() == RulesVersion.FIRST
-        ? 0
-        : statedBy(view.revoked());
+    return view.byzantine() || !GroupRule.LEASES.holdsIn(view) ? 0 : statedBy(view.revoked());
   }
 
   /** The length that a change asks for, in microseconds, or 0. */

@@ -34,9 +34,19 @@ public final class RulesVersion {
 
   private RulesVersion() {}
 
+  /** Whether this release can execute under that version. */
+  public static boolean isKnown(int version) {
+    return version >= FIRST && version <= NEWEST;
+  }
+
+  /** Whether no switch of this release leads further. */
+  public static boolean isNewest(int version) {
+    return version >= NEWEST;
+  }
+
   /** The entries of {@link View#revoked} for a view that has at least this version. */
   public static List<Bytes> marked(List<Bytes> revoked, int version) {
-    if (version < FIRST || version > NEWEST) {
+    if (!isKnown(version)) {
       throw new IllegalArgumentException(
           "the version of the rules is " + version + " but must be " + FIRST + " to " + NEWEST);
     }

@@ -152,58 +152,6 @@ public record View(
     }
   }
 
-  /**
-   * The limits as release 7ce7ce7 had them.
-   *
-   * @deprecated use {@link dev.lockstep.protocol.view.Limits}
-   */
-  @Deprecated
-  public record Limits(
-      int batchRequests,
-      int batchBytes,
-      int requestBytes,
-      int sessionWindow,
-      int sessionsPerClient,
-      int sessions,
-      int replyCacheBytes,
-      long sessionTimeoutMicros,
-      long openBoundMicros,
-      long clockBoundMicros,
-      RequestAuthentication authentication) {
-    /** The defaults of that release. */
-    public static Limits defaults(RequestAuthentication authentication) {
-      return new Limits(
-          1024,
-          1 << 20,
-          100_000,
-          64,
-          4096,
-          100_000,
-          64 << 20,
-          600_000_000L,
-          60_000_000L,
-          500_000L,
-          authentication);
-    }
-
-    /** The same limits with 4096 commands of a client in flight. */
-    public dev.lockstep.protocol.view.Limits toCurrent() {
-      return new dev.lockstep.protocol.view.Limits(
-          batchRequests,
-          batchBytes,
-          requestBytes,
-          sessionWindow,
-          4096,
-          sessionsPerClient,
-          sessions,
-          replyCacheBytes,
-          sessionTimeoutMicros,
-          openBoundMicros,
-          clockBoundMicros,
-          authentication);
-    }
-  }
-
   /** Of a group that nobody may change. */
   public View(
       int id,
@@ -360,7 +308,7 @@ public record View(
 
   /** How often the managers have corrected the group's time (RULES 7). */
   public int timeCorrections() {
-    return rulesVersion() < RulesVersion.FOURTH ? 0 : Extensions.Key.TIME.in(revoked);
+    return GroupRule.STEADY_TIME.holdsIn(this) ? Extensions.Key.TIME.in(revoked) : 0;
   }
 
   /** {@link #revoked} without the {@link Extensions}. */
@@ -500,5 +448,15 @@ public record View(
     Encoder out = new Encoder(512).label("LOCKSTEP-VIEW");
     encodeTo(out);
     return out.hash();
+  }
+
+  /** Whether the group has the newest rules of this release, so that no switch remains. */
+  public boolean hasNewestRules() {
+    return RulesVersion.isNewest(rulesVersion());
+  }
+
+  /** Whether the group has asked for a later version of its service than the first. */
+  public boolean hasLaterService() {
+    return !Extensions.ofService(serviceVersion()).equals(Extensions.NONE);
   }
 }

@@ -264,6 +264,16 @@ public record ViewChange(
     return Extensions.Key.TIME.in(extensions.raise(revoked));
   }
 
+  /** Whether the next view has later rules than this one. */
+  public boolean raisesRulesOf(View view) {
+    return !isKnownUpTo(view.rulesVersion());
+  }
+
+  /** Whether a replica that knows the rules up to this version can follow the change. */
+  public boolean isKnownUpTo(int newestRules) {
+    return rulesVersion() <= newestRules;
+  }
+
   /** Whether replicas of release 1e4b0723 can read it. */
   public boolean isKnownToAllReleases() {
     return version() <= TIMEOUT_VERSION;

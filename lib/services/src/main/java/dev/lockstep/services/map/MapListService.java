@@ -43,24 +43,6 @@ public final class MapListService extends QuotaService {
     super(FORMAT, NAME);
   }
 
-  /** Whether these bytes begin as a command of this service does. */
-  public static boolean isCommand(byte[] command) {
-    return command.length > 1
-        && command[0] == FORMAT
-        && (isQuotaOperation(command[1] & 0xff)
-            || (command[1] & 0xff) < MapOperation.values().length);
-  }
-
-  /** Whether the stream begins as a snapshot of this service does. */
-  public static boolean isSnapshot(InputStream stream) {
-    try {
-      new MapListService().beginRestore(stream);
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
   @Override
   protected void execute(int operation, ByteReader command, boolean ordered, ByteWriter reply)
       throws RefusedException {

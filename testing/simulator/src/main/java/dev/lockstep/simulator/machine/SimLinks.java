@@ -156,12 +156,11 @@ final class SimLinks implements Links {
   }
 
   @Override
-  public boolean sendFrame(int peer, byte[] frame) {
+  public void sendFrame(int peer, byte[] frame) {
     if (environment.isAlive()) {
       network.sendFrame(
           id, peer, output == null ? frame : output.coreAnswers(frame), environment.reached());
     }
-    return true;
   }
 
   @Override

@@ -166,7 +166,7 @@ public record Restrictions(
       out.append(" --replicas ").append(replicas);
     }
     if (tolerate != null) {
-      out.append(" --tolerate ").append(tolerate);
+      out.append(" --faults ").append(tolerate);
     }
     if (mode != null && !leases) {
       out.append(" --mode ").append(mode == View.Mode.BYZANTINE ? "bft" : "cft");

@@ -197,16 +197,6 @@ public final class ProcessCluster implements AutoCloseable {
       return this;
     }
 
-    /**
-     * Takes the limits of release 7ce7ce7.
-     *
-     * @deprecated use {@link #limits(Limits)}
-     */
-    @Deprecated
-    public Builder limits(View.Limits old) {
-      return limits(old.toCurrent());
-    }
-
     /** Connections without protection. */
     public Builder withoutTls() {
       tls = false;

@@ -7,7 +7,6 @@ import dev.lockstep.cli.cluster.Loss;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.ExitCodes;
 import dev.lockstep.cli.view.ViewDifference;
-import dev.lockstep.cli.view.ViewSetManagersCommand;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Durability;
@@ -16,7 +15,6 @@ import dev.lockstep.config.Owner;
 import dev.lockstep.config.ReleaseMark;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.launch.GroupSession;
-import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import dev.lockstep.storage.CarriedValues;
@@ -123,10 +121,7 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "Begin a new restore, although cluster.yaml names one that could be joined.")
   private boolean newGeneration;
 
-  @Option(
-      names = "--accept-loss",
-      description =
-          "Restore under rules version 1, although the application cannot then protect itself: a notary's states can be spent twice, for example. Also gives up every secret that the restore endangers.")
+  @Option(names = "--accept-loss", description = "Give up every secret that the restore endangers.")
   private boolean acceptsLoss;
 
   @Option(names = "--give-up", paramLabel = "NAME", split = ",", description = Loss.HELP)
@@ -185,9 +180,7 @@ public final class RestoreCommand implements Callable<Integer> {
     if (!lost.isEmpty() || !bare.isEmpty()) {
       extension.checkJoin();
     }
-    if (begins && plan.group().rulesVersion() == RulesVersion.FIRST) {
-      warnOrRefuse(out, extension);
-    }
+
     Provenance provenance = provenance(kept, target, out);
     if (begins) {
       requireNoLoss(out, extension, kept, plan.group());
@@ -281,15 +274,7 @@ public final class RestoreCommand implements Callable<Integer> {
       }
     }
     for (RestoreTarget replica : lacking) {
-      // An earlier release would execute carried requests as if they had been made after the
-      // restore.
-      int mark =
-          Math.max(
-              target.view().rulesVersion(),
-              carried.values().isEmpty() ? RulesVersion.FIRST : RulesVersion.FOURTH);
-      if (mark > RulesVersion.FIRST) {
-        ReleaseMark.addTo(replica.replica().path(), mark);
-      }
+      ReleaseMark.addTo(replica.replica().path(), target.view().rulesVersion());
       StateCopy.Result made = replica.restore(kept, carried, spec.commandLine().getErr());
       plan.finish(replica.replica().path());
       BackupCommand.print(out, made, "Restored replica " + replica.id());
@@ -379,18 +364,6 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private void warnOrRefuse(PrintWriter out, GroupExtension extension) throws IOException {
-    String danger = extension.dangerUnderFirstRules().orElse(null);
-    if (danger != null && !acceptsLoss) {
-      throw new IOException(
-          "under rules version 1 "
-              + danger
-              + "; add --upgrade-rules to prevent that, or --accept-loss");
-    } else if (danger != null) {
-      out.println("WARNING: " + danger + ".");
-    }
-  }
-
   private static void sayManagers(PrintWriter out, int needed, List<String> managers) {
     if (needed == 0) {
       out.println("The group has no managers; --managers gives it some.");
@@ -423,7 +396,8 @@ public final class RestoreCommand implements Callable<Integer> {
             : " (revocations: " + view.revokedIdentities().size() + ")")
         + ", under rules version "
         + view.rulesVersion()
-        + (view.serviceVersion() > 1 ? " and service version " + view.serviceVersion() : "");
+        + " and service version "
+        + view.serviceVersion();
   }
 
   /** A resumed restore has lost the view before it, but successors get the highest ids. */
@@ -438,9 +412,6 @@ public final class RestoreCommand implements Callable<Integer> {
     out.printf(
         "The group continues in view %d with %s.%n", view.id(), describe(ViewChange.of(view)));
     sayManagers(out, view.managers().needed(), ViewDifference.managers(ViewChange.of(view)));
-    if (!changes.managers.isEmpty() && view.rulesVersion() == RulesVersion.FIRST) {
-      out.println("WARNING: " + ViewSetManagersCommand.FOUNDERS_KEEP_RIGHTS);
-    }
     if (joinCode != null) {
       out.printf("This machine joined the restore that %s names.%n", target.clusterFile());
     } else {

@@ -55,11 +55,6 @@ final class RestoreOptions {
   List<String> revoked = new ArrayList<>();
 
   @Option(
-      names = "--upgrade-rules",
-      description = "Continue under rules version 2. All replicas must run this release.")
-  boolean upgradesRules;
-
-  @Option(
       names = "--store",
       paramLabel = "heap|disk",
       description =
@@ -77,7 +72,7 @@ final class RestoreOptions {
   /** Equal for the same command line. */
   Digest digest() {
     return Digest.hash(
-        Arrays.asList(lost, successors, managers, needed, revoked, upgradesRules, store)
+        Arrays.asList(lost, successors, managers, needed, revoked, store)
             .toString()
             .getBytes(StandardCharsets.UTF_8));
   }
@@ -87,7 +82,6 @@ final class RestoreOptions {
         || !managers.isEmpty()
         || needed != null
         || !revoked.isEmpty()
-        || upgradesRules
         || store != null;
   }
 }

@@ -18,12 +18,12 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.view.Domains;
-import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import dev.lockstep.services.Services;
 import dev.lockstep.storage.CarriedValues;
 import dev.lockstep.storage.StateCopy;
+import dev.lockstep.storage.rolling.DiskIndexes;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -142,7 +142,7 @@ final class RestorePlan {
 
   private void checkStore() throws IOException {
     if (continuesOnDisk()) {
-      StoreKind.requireDisk(group.group().rulesVersion(), "add --upgrade-rules", target.path());
+      DiskIndexes.find().requireUsable(target.path());
     } else if (isOnDisk(backup.cluster())) {
       throw new IOException(
           backup.path()
@@ -242,9 +242,7 @@ final class RestorePlan {
     newest.revokedIdentities().stream()
         .filter(each -> !next.revoked().contains(each))
         .forEach(each -> remedies.add("--revoke " + ViewDifference.identity(each)));
-    if (newest.rulesVersion() > RulesVersion.FIRST && next.rulesVersion() == RulesVersion.FIRST) {
-      remedies.add("--upgrade-rules");
-    }
+
     if (options.managers.isEmpty()
         && next.managers().keys().stream()
             .anyMatch(
@@ -324,7 +322,7 @@ final class RestorePlan {
               && !group.raisesServiceVersion()
               && today().equals(backup.views().newest())
               && today().firstInstance() <= backup.instance() + 1
-              && today().rulesVersion() == target.cluster().view().rulesVersion();
+              && target.cluster().view().hasNewestRules();
       List<Domains.Restored> all = new ArrayList<>(backup.cluster().restored());
       all.add(new Domains.Restored(backup.instance(), id, same ? null : group.view(backup)));
       next = ReservedParameters.withStoreOnDisk(next, continuesOnDisk()).withRestored(all);

@@ -58,11 +58,11 @@ final class RestoredGroup {
     known.chain().stream()
         .flatMap(each -> each.view().everybody())
         .forEach(each -> everybody.add(Contact.of(each, target.cluster())));
-    group = options.upgradesRules ? ViewChange.of(today).withUpgradedRules() : ViewChange.of(today);
-    leastServiceVersion =
-        group.rulesVersion() > RulesVersion.FIRST
-            ? Applications.extensionOf(target).serviceVersionAfterRestore()
-            : 1;
+    group =
+        today.hasNewestRules()
+            ? ViewChange.of(today)
+            : ViewChange.of(today).withRules(RulesVersion.NEWEST);
+    leastServiceVersion = Applications.extensionOf(target).serviceVersionAfterRestore();
     for (String client : options.revoked) {
       group = group.withRevoked(target.clientId(client).bytes());
     }

@@ -41,8 +41,7 @@ final class VoucherRequest implements Closeable {
     try {
       answer = await(newest, progress);
     } catch (NoSuchFileException e) {
-      answer =
-          new Answer(Stage.UNVOUCHED, "the replica is starting, or runs release 0.4 or earlier");
+      answer = new Answer(Stage.UNVOUCHED, "the replica is starting");
     } catch (FileSystemException e) {
       answer =
           new Answer(Stage.UNVOUCHED, "asking the replica needs the right to write in " + data);

@@ -8,7 +8,6 @@ import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.launch.GroupException;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.launch.SwitchOutcome;
-import dev.lockstep.protocol.view.RulesVersion;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -33,9 +32,7 @@ final class FirstVersion {
       return;
     }
     String obstacle = "its other replicas are elsewhere";
-    if (directory.view().rulesVersion() < RulesVersion.THIRD) {
-      obstacle = "a switch would change its rules";
-    } else if (founders.size() == directory.view().size()) {
+    if (founders.size() == directory.view().size()) {
       try (GroupSession group = new GroupSession(directory, line -> {}, timeout)) {
         group.change(change -> change.withServiceVersion(version));
         requireMigrated(group);

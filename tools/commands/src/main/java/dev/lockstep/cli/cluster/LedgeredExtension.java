@@ -70,11 +70,6 @@ public record LedgeredExtension(GroupExtension ledger, GroupExtension inner)
   }
 
   @Override
-  public Optional<String> dangerUnderFirstRules() {
-    return ledger.dangerUnderFirstRules().or(inner::dangerUnderFirstRules);
-  }
-
-  @Override
   public List<String> restoreWarnings() {
     return Stream.concat(ledger.restoreWarnings().stream(), inner.restoreWarnings().stream())
         .toList();

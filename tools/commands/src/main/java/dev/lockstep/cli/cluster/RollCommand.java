@@ -201,8 +201,7 @@ public final class RollCommand implements Callable<Integer> {
     try (RemoteReplicas group = folder.connect()) {
       GroupSurvey survey = group.survey();
       if (survey.statuses().isEmpty()) {
-        throw new CommandFailure(
-            "no replica of release 0.5 or later answers on its client port. See 'lockstep status'");
+        throw new CommandFailure("no replica answers on its client port. See 'lockstep status'");
       }
       survey.everybody().stream()
           .filter(id -> !survey.statuses().containsKey(id))

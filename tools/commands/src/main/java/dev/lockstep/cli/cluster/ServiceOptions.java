@@ -85,13 +85,13 @@ public final class ServiceOptions {
     for (LocalReplica other : others) {
       isNewGroup &= other.isNew();
     }
-    if (!isNewGroup && !anyHoldsMap(replica, others)) {
+    if (!isNewGroup) {
       throw new IOException(
           replica.folder()
               + " has no record of the group's service, and a wrong one would damage the"
               + " data; give --service once, and it is recorded");
     }
-    if (isNewGroup && mayHaveOtherMachines(replica)) {
+    if (mayHaveOtherMachines(replica)) {
       throw new IOException(
           replica.folder()
               + " is new, and the group has other machines, which may run any service; give their --service once, such as --service map, and it is recorded");
@@ -133,15 +133,6 @@ public final class ServiceOptions {
             "This group runs its application's own service; leave " + option + " out");
       }
     }
-  }
-
-  private static boolean anyHoldsMap(LocalReplica replica, List<LocalReplica> others)
-      throws IOException {
-    boolean found = UnrecordedService.isMap(replica.directory());
-    for (LocalReplica other : others) {
-      found = found || UnrecordedService.isMap(other.directory());
-    }
-    return found;
   }
 
   /**

@@ -173,8 +173,7 @@ final class SupervisedRoll {
         if (hasEnded && !isOld && answer.takesPart()) {
           return Optional.empty();
         } else if (watch.hasStalled()) {
-          String state =
-              isOld ? "was not restarted, or still runs an earlier release," : "is not ready";
+          String state = isOld ? "was not restarted" : "is not ready";
           return Optional.of(
               (hasEnded ? state : "waits for its restart command")
                   + " after "
@@ -188,9 +187,8 @@ final class SupervisedRoll {
     }
   }
 
-  /** Earlier releases name only their process, and only to their own machine. */
   private static String runOf(JsonNode status) {
-    return status.path("started").asText() + " " + status.path("process").asText();
+    return status.path("started").asText();
   }
 
   private static String fingerprint(JsonNode status) {

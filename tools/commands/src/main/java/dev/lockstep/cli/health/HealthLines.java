@@ -80,12 +80,6 @@ public final class HealthLines {
     if (row.path("misplaced").isTextual()) {
       all.add(row.path("misplaced").asText() + ".");
     }
-    if (!row.has("conditions")) { // an earlier release
-      if (row.path("clock").isTextual()) {
-        all.add(row.path("clock").asText() + ".");
-      }
-      row.path("warnings").forEach(text -> all.add(text.asText() + "."));
-    }
     return all;
   }
 }

@@ -1,15 +1,12 @@
 package dev.lockstep.cli.health;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.StopCheck;
 import dev.lockstep.launch.GroupSession;
-import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.View;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Reads from a replica's status whether the group can go on without it. */
@@ -20,10 +17,6 @@ public final class Redundancy {
   /** Reads the answer of a replica to {@code /status}. */
   public static StopCheck of(JsonNode status, ClusterDirectory directory) {
     int replica = status.path("replica").asInt();
-    if (!status.has("available")) {
-      // An older release reports only its connections and the number of its view.
-      return new StopCheck(replica, known(status, directory), ids(status.path("connected")));
-    }
     List<View.Member> members = new ArrayList<>();
     for (JsonNode member : status.path("members")) {
       members.add(new View.Member(member.path("replica").asInt(), member.path("weight").asInt()));
@@ -40,22 +33,7 @@ public final class Redundancy {
             GroupSession.ids(members),
             first.regencyBase(),
             first.limits());
-    return new StopCheck(
-        replica, view, ids(status.path(status.has("working") ? "working" : "available")));
-  }
-
-  private static View known(JsonNode status, ClusterDirectory directory) {
-    int id = status.path("view").asInt();
-    return Stream.concat(
-            Stream.of(directory.cluster().view()),
-            directory.views().chain().stream().map(CertifiedView::view))
-        .filter(view -> view.id() == id)
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new CommandFailure(
-                    "the group is in view %d, which %s does not know; copy the file 'views' from the folder in which the group was changed"
-                        .formatted(id, directory.path())));
+    return new StopCheck(replica, view, ids(status.path("working")));
   }
 
   public static List<Integer> ids(JsonNode array) {

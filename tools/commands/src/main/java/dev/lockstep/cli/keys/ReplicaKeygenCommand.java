@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -90,7 +89,7 @@ public final class ReplicaKeygenCommand implements Callable<Integer> {
     if (!withoutManagerKey && Files.exists(managerFolder)) {
       throw new IOException(managerFolder + " exists already, and keys are never overwritten");
     }
-    int rulesVersion = rules.version(List.of());
+    rules.check();
     Path made;
     try {
       made =
@@ -102,9 +101,7 @@ public final class ReplicaKeygenCommand implements Callable<Integer> {
     if (!withoutManagerKey) {
       Owner.generateKey(directory, id, made);
     }
-    if (rulesVersion > RulesVersion.FIRST) {
-      ReleaseMark.addTo(made.getParent(), rulesVersion);
-    }
+    ReleaseMark.addTo(made.getParent(), RulesVersion.NEWEST);
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
         "Replica %d is in %s/. Give %s to whoever runs 'lockstep init --join', and put the"

@@ -24,9 +24,9 @@ import picocli.CommandLine.Option;
 
 /** The picocli mixin of every {@link ManagerCommand}: it is signed here, or proposed to others. */
 @NullMarked
-public class ApprovalOptions {
+public final class ApprovalOptions {
   public static final String FOUNDERS_HINT =
-      "; 'lockstep view upgrade-rules DIR' gives this right to the current managers";
+      "; 'lockstep upgrade DIR' gives this right to the current managers";
 
   @Option(
       names = "--propose",
@@ -43,8 +43,8 @@ public class ApprovalOptions {
    * @param proxy has just had an answer from the group, and so knows the current view
    * @return whether the command was executed
    */
-  public final boolean carryOut(
-      Path folder, ServiceProxy proxy, ManagerCommand command, PrintWriter out) throws IOException {
+  public boolean carryOut(Path folder, ServiceProxy proxy, ManagerCommand command, PrintWriter out)
+      throws IOException {
     ClusterConfig cluster = ClientFolders.open(folder).cluster();
     ManagerApprovals managers = new ManagerApprovals(cluster, proxy.view());
     int needed = managers.managers().needed();
@@ -74,11 +74,8 @@ public class ApprovalOptions {
       AdminClient.refuseCopy(directory);
       keys = directory.managerKeys();
     }
-    byte[] own = managers.extend(command.statement(), new byte[0], keys);
-    byte[] approval = own.length == 0 ? own : collect(managers, command.statement(), own, out);
-    if (approval == null) {
-      return false;
-    } else if (managers.missing(approval) > 0) {
+    byte[] approval = managers.extend(command.statement(), new byte[0], keys);
+    if (managers.missing(approval) > 0) {
       boolean follows = managers.managers().equals(proxy.view().managers());
       throw unapproved(
           command,
@@ -101,11 +98,5 @@ public class ApprovalOptions {
       throw new IOException(sentence);
     }
     return new CommandFailure(sentence);
-  }
-
-  /** Adds signatures from elsewhere. Returns null if they were passed on to further managers. */
-  byte @Nullable [] collect(
-      ManagerApprovals managers, byte[] statement, byte[] own, PrintWriter out) throws IOException {
-    return own;
   }
 }

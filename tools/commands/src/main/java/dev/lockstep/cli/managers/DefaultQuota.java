@@ -129,15 +129,12 @@ public final class DefaultQuota {
   private static void set(ClusterDirectory directory, long bytes, int format)
       throws IOException, InterruptedException {
     try (Connector.Connection connection = Connector.overNetwork(directory.path(), TIMEOUT)) {
-      new QuotaChange(
+      ServiceProxy proxy = (ServiceProxy) connection.invoker();
+      new ApprovalOptions()
+          .carryOut(
               directory.path(),
-              (ServiceProxy) connection.invoker(),
-              invoker -> new QuotaClient(invoker, format))
-          .set(
-              OptionalLong.of(bytes),
-              false,
-              TIMEOUT,
-              new ApprovalOptions(),
+              proxy,
+              StateQuotaCommand.of(new QuotaClient(proxy, format), OptionalLong.of(bytes)),
               new PrintWriter(Writer.nullWriter()));
     }
   }

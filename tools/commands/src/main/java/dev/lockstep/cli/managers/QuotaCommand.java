@@ -55,10 +55,9 @@ public abstract class QuotaCommand extends ApplicationArgument implements Callab
     PrintWriter out = spec.commandLine().getOut();
     try (ServiceProxy proxy = connect()) {
       QuotaClient client = quota(proxy);
-      long serial = client.usage().map(QuotaClient.Usage::serial).orElse(0L);
+
       if (size == null
-          || approval.carryOut(
-              directory(), proxy, new StateQuotaCommand(client.change(serial, wanted)), out)) {
+          || approval.carryOut(directory(), proxy, StateQuotaCommand.of(client, wanted), out)) {
         client.usage().ifPresent(usage -> print(usage, out));
         if (wanted.isPresent()) {
           DefaultQuota.warnIfAboveHeap(

@@ -5,7 +5,6 @@ import java.util.Locale;
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The arguments of {@code quota}. */
@@ -19,19 +18,8 @@ public final class QuotaOptions {
               + " heap is safe. It needs the managers' approval.")
   private @Nullable String size;
 
-  @Option(
-      names = "--all-upgraded",
-      description =
-          "Set the first quota without asking every replica whether it supports quotas. A member"
-              + " or learner of an older release would diverge.")
-  private boolean allUpgraded;
-
   public boolean isChange() {
     return size != null;
-  }
-
-  public boolean allUpgraded() {
-    return allUpgraded;
   }
 
   /**

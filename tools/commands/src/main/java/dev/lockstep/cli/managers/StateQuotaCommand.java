@@ -11,7 +11,13 @@ import org.jspecify.annotations.NullMarked;
 
 /** Sets the state quota of a service. */
 @NullMarked
-record StateQuotaCommand(QuotaClient.Change change) implements ManagerCommand {
+public record StateQuotaCommand(QuotaClient.Change change) implements ManagerCommand {
+  /** The change from the group's present quota to this one. */
+  public static StateQuotaCommand of(QuotaClient client, OptionalLong bytes) {
+    return new StateQuotaCommand(
+        client.change(client.usage().map(QuotaClient.Usage::serial).orElse(0L), bytes));
+  }
+
   @Override
   public byte[] statement() {
     return change.statement();
@@ -29,7 +35,7 @@ record StateQuotaCommand(QuotaClient.Change change) implements ManagerCommand {
     if (!new QuotaClient(proxy, change.format())
         .set(change.serial(), change.quotaBytes(), statement -> approval)) {
       throw new CommandFailure(
-          "The group refused the quota: it or the managers have changed meanwhile, or the replicas run a release without quotas");
+          "The group refused the quota: it or the managers have changed meanwhile");
     }
   }
 }

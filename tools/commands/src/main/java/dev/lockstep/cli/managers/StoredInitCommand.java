@@ -1,10 +1,7 @@
 package dev.lockstep.cli.managers;
 
 import dev.lockstep.cli.InitCommand;
-import dev.lockstep.config.ClusterConfig;
-import dev.lockstep.config.Durability;
 import dev.lockstep.config.ReservedParameters;
-import dev.lockstep.protocol.view.RulesVersion;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
@@ -17,16 +14,6 @@ public abstract class StoredInitCommand extends InitCommand {
   protected StoredInitCommand(String application, Map<String, String> fixed, String requestBytes) {
     super(fixed, requestBytes);
     this.application = application;
-  }
-
-  @Override
-  protected void check(ClusterConfig cluster, Durability durability) {
-    if (cluster.view().rulesVersion() == RulesVersion.FIRST) {
-      throw new IllegalArgumentException(
-          "no earlier release has 'lockstep "
-              + application
-              + "', so its groups need rules version 2 or 3");
-    }
   }
 
   @Override

@@ -1,8 +1,9 @@
 package dev.lockstep.cli.options;
 
+import dev.lockstep.cli.upgrade.Upgrades;
 import dev.lockstep.config.Units;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.LeasePolicy;
-import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +41,8 @@ public final class LeaseOption {
     } else if (micros != 0 && group.byzantine()) {
       refusal =
           "--lease needs a group in crash mode, because a Byzantine leader could answer anything";
-    } else if (micros != 0 && group.rulesVersion() == RulesVersion.FIRST) {
-      refusal = "--lease needs version 2 of the rules; run 'lockstep view upgrade-rules DIR' first";
+    } else if (micros != 0) {
+      Upgrades.require(GroupRule.LEASES, group);
     }
     if (refusal != null) {
       throw new ParameterException(spec.commandLine(), refusal);

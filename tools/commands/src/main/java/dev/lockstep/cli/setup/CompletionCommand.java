@@ -1,7 +1,6 @@
 package dev.lockstep.cli.setup;
 
 import dev.lockstep.cli.options.BuildVersion;
-import dev.lockstep.cli.options.Grammar;
 import java.io.PrintWriter;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -26,7 +25,7 @@ public final class CompletionCommand implements Runnable {
 
   @Override
   public void run() {
-    Grammar.revealOldOptions(spec.root());
+
     CommandLine root = spec.root().commandLine();
     PrintWriter out = spec.commandLine().getOut();
     out.print(AutoComplete.bash(root.getCommandName(), root));

@@ -3,6 +3,7 @@ package dev.lockstep.cli.upgrade;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.health.ReplicaVersions;
 import dev.lockstep.launch.GroupSurvey;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
@@ -28,7 +29,7 @@ record UpgradeState(GroupSurvey survey, GroupExtension extension) {
       lines.add(
           extension.isManagedByNodes()
               ? "Its nodes manage it, so it keeps these versions."
-              : "It has no managers, so it keeps these versions. 'lockstep restore --managers' gives it some.");
+              : "It has no managers, so only a restore can switch it: back it up, stop it, and run 'lockstep restore', whose --managers gives it some.");
     } else if (hasManagers()
         && !isBundled()
         && deployed().count() == 1
@@ -42,10 +43,7 @@ record UpgradeState(GroupSurvey survey, GroupExtension extension) {
   /** Why no switch can be made now, as clauses. */
   List<String> obstacles() {
     List<String> all = new ArrayList<>();
-    name(
-        all,
-        id -> survey.status(id).isMissingNode(),
-        "do not answer, or run release 0.4 or earlier");
+    name(all, id -> survey.status(id).isMissingNode(), "do not answer");
     name(
         all,
         id -> !survey.status(id).isMissingNode() && !runsThisRelease(id),
@@ -86,7 +84,7 @@ record UpgradeState(GroupSurvey survey, GroupExtension extension) {
   /** What the managers have still to approve. */
   List<String> switches() {
     List<String> all = new ArrayList<>();
-    if (hasManagers() && survey.view().rulesVersion() < RulesVersion.NEWEST) {
+    if (hasManagers() && !survey.view().hasNewestRules()) {
       all.add("switch the group's rules to version " + RulesVersion.NEWEST);
     }
     if (hasManagers() && survey.view().serviceVersion() < serviceVersion()) {
@@ -96,7 +94,7 @@ record UpgradeState(GroupSurvey survey, GroupExtension extension) {
   }
 
   boolean isReachedBy(View view) {
-    return view.rulesVersion() >= RulesVersion.NEWEST && view.serviceVersion() >= serviceVersion();
+    return view.hasNewestRules() && view.serviceVersion() >= serviceVersion();
   }
 
   /**
@@ -104,7 +102,7 @@ record UpgradeState(GroupSurvey survey, GroupExtension extension) {
    */
   ViewChange next(ViewChange now) {
     boolean switchesService =
-        now.base() > survey.view().id() || survey.view().rulesVersion() > RulesVersion.FIRST;
+        now.base() > survey.view().id() || GroupRule.PRESENT_MANAGERS.holdsIn(survey.view());
     ViewChange change = now.withRules(RulesVersion.NEWEST);
     return switchesService && survey.view().serviceVersion() < serviceVersion()
         ? change.withServiceVersion(serviceVersion())

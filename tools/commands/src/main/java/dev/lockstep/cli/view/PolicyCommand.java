@@ -23,8 +23,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "set-policy",
     description = {
-      "Change the options for wide-area networks. Options that are not given stay unchanged.",
-      "First upgrade all replicas and clients: those of release 0.2 cannot follow this change."
+      "Change the options for wide-area networks. Options that are not given stay unchanged."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)

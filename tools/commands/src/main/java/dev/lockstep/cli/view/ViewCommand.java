@@ -47,7 +47,6 @@ import picocli.CommandLine.Spec;
     },
     subcommands = {
       ViewRevokeCommand.class,
-      ViewUpgradeRulesCommand.class,
       ViewCorrectTimeCommand.class,
       ViewUpgradeServiceCommand.class,
       ViewSetManagersCommand.class,
@@ -336,7 +335,6 @@ public final class ViewCommand implements Runnable {
 
   @Command(
       name = "replace",
-      aliases = "rotate-key",
       description = {
         "Replace replicas with new ones on this machine, one at a time.",
         "Use this to change a replica's signing key too. An id keeps its key"

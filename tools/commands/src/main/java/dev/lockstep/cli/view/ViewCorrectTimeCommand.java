@@ -1,7 +1,8 @@
 package dev.lockstep.cli.view;
 
+import dev.lockstep.cli.upgrade.Upgrades;
 import dev.lockstep.launch.GroupSession;
-import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.ViewChange;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -28,11 +29,7 @@ public final class ViewCorrectTimeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (GroupSession group = view.open()) {
-      if (group.manager().view().rulesVersion() < RulesVersion.FOURTH) {
-        throw new IOException(
-            "the time can be corrected from version 4 of the rules on: run 'lockstep view"
-                + " upgrade-rules DIR --to 4' first");
-      }
+      Upgrades.require(GroupRule.STEADY_TIME, group.manager().view());
       group.change(ViewChange::withCorrectedTime);
       group.say("The group's time follows the replicas' clocks.");
       return 0;

@@ -1,6 +1,7 @@
 package dev.lockstep.cli.view;
 
 import dev.lockstep.cli.Json;
+import dev.lockstep.cli.upgrade.Upgrades;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Units;
 import dev.lockstep.crypto.SigningPublicKey;
@@ -43,8 +44,8 @@ final class ViewReport {
     out.println("leader order " + view.leaderOrder());
     out.printf("a change needs %d of these managers:%n", view.managers().needed());
     ViewDifference.managers(ViewChange.of(view)).forEach(line -> out.println("  " + line));
-    out.println(ViewUpgradeRulesCommand.describe(view.rulesVersion()));
-    if (view.serviceVersion() > 1) {
+    out.println(Upgrades.describe(view.rulesVersion()));
+    if (view.hasLaterService()) {
       out.println("service version " + view.serviceVersion());
     }
     if (!limits.policy().equals(Policy.DEFAULT)) {

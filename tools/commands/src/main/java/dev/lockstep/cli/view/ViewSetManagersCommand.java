@@ -2,7 +2,6 @@ package dev.lockstep.cli.view;
 
 import dev.lockstep.config.ManagerFiles;
 import dev.lockstep.launch.GroupSession;
-import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import java.io.IOException;
@@ -28,8 +27,6 @@ import picocli.CommandLine.ParentCommand;
 public final class ViewSetManagersCommand implements Callable<Integer> {
   public static final String NEEDED =
       "How many managers must approve a change (default: the only one, or all but f of the owners).";
-  public static final String FOUNDERS_KEEP_RIGHTS =
-      "The founding managers keep quotas and access rules until 'lockstep view upgrade-rules DIR'.";
 
   @Parameters(
       paramLabel = "FILE|KEY",
@@ -61,9 +58,6 @@ public final class ViewSetManagersCommand implements Callable<Integer> {
       group.change(now -> now.withManagers(next));
     } else {
       group.say("The group has these managers already.");
-    }
-    if (group.manager().view().rulesVersion() == RulesVersion.FIRST) {
-      group.say("WARNING: %s", FOUNDERS_KEEP_RIGHTS);
     }
   }
 }

@@ -1,12 +1,12 @@
 package dev.lockstep.cli.view;
 
-import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.LocalReplicas;
 import dev.lockstep.cli.cluster.TrialOption;
+import dev.lockstep.cli.upgrade.Upgrades;
 import dev.lockstep.launch.DeployedVersions;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.launch.SwitchOutcome;
-import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Switch the service to a later version, at one instance. This cannot be undone.",
       "First deploy code that implements VersionedService to all members and learners. Where a replica is in"
-          + " DIR, the migration is tried on a copy of its state first. The first switch also takes the group to version 3 of the rules, which replicas of 0.4 cannot follow."
+          + " DIR, the migration is tried on a copy of its state first."
     },
     mixinStandardHelpOptions = true)
 @NullMarked
@@ -56,10 +56,8 @@ final class ViewUpgradeServiceCommand implements Callable<Integer> {
             "The service already runs version %d%s.",
             wanted, version == null ? ", and no replica that answers has a later one" : "");
         return 0;
-      } else if (now.rulesVersion() == RulesVersion.FIRST) {
-        throw new CommandFailure(
-            "the group runs under rules version 1; run 'lockstep view upgrade-rules DIR' first");
       }
+      Upgrades.require(GroupRule.SERVICE_VERSIONS, now);
       if (wanted > now.serviceVersion()) {
         trial.requireMigration(
             LocalReplicas.ifAny(view.directory()), wanted, spec.commandLine().getOut());

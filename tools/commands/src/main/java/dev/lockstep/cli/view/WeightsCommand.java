@@ -43,8 +43,7 @@ public final class WeightsCommand implements Callable<Integer> {
       names = "--leader-order",
       paramLabel = "ID",
       split = ",",
-      description =
-          "All members, in the order in which they lead. Replicas of release 0.2 cannot follow this change.")
+      description = "All members, in the order in which they lead.")
   private List<Integer> order = new ArrayList<>();
 
   @ParentCommand private ViewCommand parent;

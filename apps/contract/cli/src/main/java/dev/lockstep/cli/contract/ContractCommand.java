@@ -7,7 +7,6 @@ import dev.lockstep.apps.contract.ContractService;
 import dev.lockstep.cli.managers.QuotaCommand;
 import dev.lockstep.cli.managers.StoredInitCommand;
 import dev.lockstep.client.ServiceProxy;
-import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.services.command.QuotaClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -57,17 +56,13 @@ final class ContractCommand {
     }
 
     @Override
-    protected int firstServiceVersion(int rules) {
-      return rules > RulesVersion.THIRD
-          ? ContractService.VERSION
-          : ContractService.MESSAGES_VERSION;
+    protected int firstServiceVersion() {
+      return ContractService.VERSION;
     }
 
     @Override
-    protected Duration firstRequestTimeout(int rules) {
-      return firstServiceVersion(rules) == ContractService.MESSAGES_VERSION
-          ? Duration.ZERO
-          : ContractLimits.first(Map.of()).withGasForASwap().neededTimeout();
+    protected Duration firstRequestTimeout() {
+      return ContractLimits.first(Map.of()).withGasForASwap().neededTimeout();
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.lockstep.apps.contract.ContractMessage;
 import dev.lockstep.apps.contract.ContractService;
 import dev.lockstep.apps.contract.Result;
 import dev.lockstep.apps.contract.wasm.InvalidModuleException;
+import dev.lockstep.apps.contract.wasm.Rules;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.cluster.Receipts;
 import dev.lockstep.cli.web.ServedGroup;
@@ -168,7 +169,9 @@ final class ContractRoutes {
   }
 
   private boolean isUpgraded() {
-    return group.proxy().orElseThrow().view().serviceVersion() >= ContractService.MESSAGES_VERSION;
+    return Rules.of(
+            Math.min(ContractService.VERSION, group.proxy().orElseThrow().view().serviceVersion()))
+        .hasMessages();
   }
 
   private Response show(Function<ContractClient, Object> read) {

@@ -111,7 +111,7 @@ class ContractCommandsTest extends GroupTest {
 
   @Test
   void aGroupForRelease05KeepsVersion2AndStoreNamesMissingCapabilities() throws IOException {
-    start("--replicas 1 --rules 3");
+    start("--replicas 1 --founded-under 3");
     group.ok("contract deployers @g --add client");
     assertThat(group.json("contract limits @g").path("call_gas").asLong()).isEqualTo(5_000_000);
     Files.write(group.path("long.wasm"), exporting("n".repeat(300)));

@@ -27,13 +27,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ContractService extends StoredQuotaService
     implements VersionedService, ServiceWarnings {
-  /**
-   * Version 2 adds calls between contracts, numbers for code, migration, and limits that the
-   * managers set.
-   */
-  public static final int MESSAGES_VERSION = 2;
-
-  /** Version 3 has the limits of CosmWasm, and treats messages as wasmd does. */
+  /** The newest version. {@link Rules} says what each one changes. */
   public static final int VERSION = 3;
 
   /** The longest message for a contract. */
@@ -73,7 +67,7 @@ public final class ContractService extends StoredQuotaService
   @Override
   public void onUpgrade(int version) {
     try {
-      if (version == MESSAGES_VERSION) {
+      if (!Rules.of(version - 1).hasMessages()) {
         changeBeyondQuota(registry::numberAll);
       } else if (store.get(Keys.LIMITS) == null) {
         // The gas of a new group would not fit this group's request timeout.
@@ -94,7 +88,7 @@ public final class ContractService extends StoredQuotaService
   }
 
   private static boolean isFirstVersion(MessageContext context) {
-    return context.serviceVersion() < MESSAGES_VERSION;
+    return !rules(context).hasMessages();
   }
 
   private static Rules rules(MessageContext context) {

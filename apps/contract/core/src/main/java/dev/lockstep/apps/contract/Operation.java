@@ -1,5 +1,6 @@
 package dev.lockstep.apps.contract;
 
+import dev.lockstep.apps.contract.wasm.Rules;
 import org.jspecify.annotations.NullMarked;
 
 /** The operations, by their number in a command. The first four answer a {@link Result}. */
@@ -40,7 +41,7 @@ enum Operation {
   static final int FORMAT = 0x61;
 
   boolean isIn(int serviceVersion) {
-    return compareTo(SEND) < 0 || serviceVersion >= ContractService.MESSAGES_VERSION;
+    return compareTo(SEND) < 0 || Rules.of(serviceVersion).hasMessages();
   }
 
   /** Whether it may make the state larger. */

@@ -3,7 +3,6 @@ package dev.lockstep.cli.etcd;
 import dev.lockstep.apps.etcd.store.EtcdService;
 import dev.lockstep.apps.etcd.store.StoreParameters;
 import dev.lockstep.cli.Application;
-import dev.lockstep.cli.ClientFolders;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.ManagerCommand;
 import dev.lockstep.launch.ProcessSpec;
@@ -50,18 +49,21 @@ public final class EtcdApplication implements Application {
 
           @Override
           public void checkCommand(CoreCommand command, Path folder) throws IOException {
-            checkUse(command, folder);
+            if (command == CoreCommand.CLIENT) {
+              throw new IOException(
+                  folder + " belongs to the application 'etcd'; use 'lockstep etcd --help'");
+            }
           }
 
           @Override
           public int serviceVersionAfterRestore() {
-            return EtcdService.SHORT_JUMP_VERSION;
+            return EtcdService.VERSION;
           }
 
           @Override
           public List<String> restoreWarnings() {
             return List.of(
-                "Restart all gateways. The etcd revision jumps ahead and its history is compacted, so that watchers list again. Under rules version 1 the revision goes back instead: add --upgrade-rules, or restart all programs that cache keys.",
+                "Restart all gateways. The etcd revision jumps ahead and its history is compacted, so that watchers list again.",
                 "The access rules, the quota and the retention go back to those of the backup. Check them with 'lockstep etcd status'.");
           }
         });
@@ -71,29 +73,5 @@ public final class EtcdApplication implements Application {
   @Override
   public List<ProcessSpec> processes(Path clusterFolder) throws IOException {
     return new StoreProcesses(clusterFolder).withGateway(List.of()).withReplicasToStop().list();
-  }
-
-  /** Its groups are marked by a parameter. */
-  @Override
-  public Optional<GroupExtension> extensionIn(Path folder) {
-    return Optional.empty();
-  }
-
-  @Override
-  @SuppressWarnings("deprecation")
-  public boolean owns(Path folder) {
-    try {
-      return ClientFolders.open(folder).cluster().parameters().containsKey(StoreParameters.MARK);
-    } catch (IOException noClientHere) {
-      return false;
-    }
-  }
-
-  @Override
-  @SuppressWarnings("deprecation")
-  public void checkUse(CoreCommand command, Path folder) throws IOException {
-    if (command == CoreCommand.CLIENT) {
-      Application.super.checkUse(command, folder);
-    }
   }
 }

@@ -4,7 +4,6 @@ import dev.lockstep.apps.etcd.store.EtcdService;
 import dev.lockstep.apps.etcd.store.StoreParameters;
 import dev.lockstep.cli.InitCommand;
 import dev.lockstep.config.Units;
-import dev.lockstep.protocol.view.RulesVersion;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
@@ -27,10 +26,8 @@ final class EtcdInitCommand extends InitCommand {
   }
 
   @Override
-  protected int firstServiceVersion(int rules) {
-    return rules > RulesVersion.THIRD
-        ? EtcdService.SHORT_JUMP_VERSION
-        : EtcdService.JUMPING_VERSION;
+  protected int firstServiceVersion() {
+    return EtcdService.VERSION;
   }
 
   @Override

@@ -4,8 +4,10 @@ import dev.lockstep.apps.etcd.gateway.StoreClient;
 import dev.lockstep.apps.etcd.proto.Retention;
 import dev.lockstep.apps.etcd.store.StoreParameters;
 import dev.lockstep.cli.Main;
+import dev.lockstep.cli.upgrade.Upgrades;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.Units;
+import dev.lockstep.protocol.view.GroupRule;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
@@ -60,10 +62,7 @@ final class EtcdRetentionCommand implements Callable<Integer> {
     }
     try (ServiceProxy proxy = store.connect()) {
       StoreArgument.policy(new StoreClient(proxy)); // brings the proxy to the current view
-      if (proxy.view().rulesVersion() == 1) {
-        throw new IOException(
-            "retention needs version 2 of the rules; upgrade all replicas, and run 'lockstep view upgrade-rules DIR'");
-      }
+      Upgrades.require(GroupRule.PRESENT_MANAGERS, proxy.view());
     }
     if (editor.change(store, policy -> policy.setRetention(retention)).isPresent()) {
       EtcdCommand.say(spec, "%s", describe(retention));

@@ -2,7 +2,7 @@ package dev.lockstep.cli.etcd;
 
 import dev.lockstep.apps.etcd.gateway.StoreClient;
 import dev.lockstep.apps.etcd.proto.Policy;
-import dev.lockstep.cli.managers.ApprovalsFileOptions;
+import dev.lockstep.cli.managers.ApprovalOptions;
 import dev.lockstep.client.ServiceProxy;
 import java.io.IOException;
 import java.util.Optional;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 /** Changes the store's policy with the approval of the group's managers. */
 @NullMarked
 final class PolicyEditor {
-  @Mixin private ApprovalsFileOptions approval;
+  @Mixin private ApprovalOptions approval;
 
   @Spec private CommandSpec spec;
 

@@ -58,10 +58,11 @@ class EtcdCommandsTest {
     String up = "etcd up @g --listen 127.0.0.1:" + port;
     assertThat(group.refused("etcd up @g --listen 0.0.0.0:" + port)).contains("client CA");
     assertThat(group.refused("etcd up @g --listen localhost")).contains("--listen");
-    assertThat(group.refused(up + " --cert @c")).contains("together");
-    assertThat(group.refused(up + " --cert @c --key @k --client-ca @a")).contains("No such file");
+    assertThat(group.refused(up + " --tls-cert @c")).contains("together");
+    assertThat(group.refused(up + " --tls-cert @c --tls-key @k --client-ca @a"))
+        .contains("No such file");
     Files.writeString(group.path("c"), "hello");
-    assertThat(group.refused(up + " --cert @c --key @c --client-ca @c")).contains("no PEM");
+    assertThat(group.refused(up + " --tls-cert @c --tls-key @c --client-ca @c")).contains("no PEM");
     assertThat(group.refused("etcd grant @g client reed")).contains("'reed'");
     assertThat(group.refused("etcd grant @g nobody read")).contains("nobody");
     assertThat(group.refused("etcd quota @g 0")).contains("SIZE");
@@ -129,13 +130,13 @@ class EtcdCommandsTest {
   @Tag("slow")
   void aStoreUnderTheFirstRulesGetsRetentionAfterTheSwitch() throws Exception {
     EtcdShell.assumeInstalled("etcdctl");
-    init("--rules 1 --parameter etcd.quota=4MiB");
+    init("--founded-under 1 --parameter etcd.quota=4MiB");
     up();
     shell.run(
         "head -c 1000000 /dev/zero > value; for i in 1 2 3 4; do etcdctl put k < value; done");
     assertThat(shell.run("etcdctl put k < value || etcdctl alarm list")).contains("NOSPACE");
-    assertThat(group.refused("etcd retention @g 1h")).contains("upgrade-rules");
-    group.ok("view @g upgrade-rules");
+    assertThat(group.refused("etcd retention @g 1h")).contains("lockstep upgrade");
+    group.ok("upgrade @g --yes");
     assertThat(group.ok("etcd retention @g 1h")).contains("kept for 1 h");
     shell.run(
         "for i in $(seq 42); do etcdctl put k < value; done; test -z \"$(etcdctl alarm list)\"");
@@ -224,9 +225,10 @@ class EtcdCommandsTest {
         openssl ecparam -name prime256v1 -genkey -out app.key; issue app -CA ca.crt -CAkey ca.key
         openssl genrsa -out stranger.key 2048; issue stranger
         """);
-    String up = "etcd up @g --listen 127.0.0.1:" + port + " --client-ca @ca.crt --cert @server.crt";
-    assertThat(group.refused(up + " --key @stranger.key")).contains("is not the key");
-    assertThat(group.ok(up + " --key @server.key")).contains("https://");
+    String up =
+        "etcd up @g --listen 127.0.0.1:" + port + " --client-ca @ca.crt --tls-cert @server.crt";
+    assertThat(group.refused(up + " --tls-key @stranger.key")).contains("is not the key");
+    assertThat(group.ok(up + " --tls-key @server.key")).contains("https://");
     shell.run(
         """
         export ETCDCTL_CACERT=ca.crt ETCDCTL_ENDPOINTS=https://$ENDPOINT
@@ -239,12 +241,14 @@ class EtcdCommandsTest {
         export ETCDCTL_COMMAND_TIMEOUT=2s ETCDCTL_DIAL_TIMEOUT=2s
         if etcdctl get a || etcdctl --cert stranger.crt --key stranger.key get a; then exit 1; fi
         """);
-    String bench = "etcd bench 127.0.0.1:" + port + " --warmup 0 --rounds 1 --seconds 1";
-    assertThat(group.ok(bench + " --cacert @ca.crt --cert @app.crt --key @app.key"))
+    String bench = "etcd bench 127.0.0.1:" + port + " --warm-up 0 --rounds 1 --seconds 1";
+    assertThat(group.ok(bench + " --ca-file @ca.crt --tls-cert @app.crt --tls-key @app.key"))
         .contains("| put, one client (ms) |");
     assertThat(group.json("etcd status @g").path("keys").asInt()).isEqualTo(1);
     assertThat(group.refused(bench + " --fill much")).contains("--fill");
-    assertThat(group.ok(bench + " --fill 200KiB --cacert @ca.crt --cert @app.crt --key @app.key"))
+    assertThat(
+            group.ok(
+                bench + " --fill 200KiB --ca-file @ca.crt --tls-cert @app.crt --tls-key @app.key"))
         .contains("| puts of 1 KiB on the filled keys")
         .doesNotContain("one client");
     assertThat(group.json("etcd status @g").path("keys").asInt()).isEqualTo(201);

@@ -24,7 +24,6 @@ import dev.lockstep.apps.etcd.proto.ResponseHeader;
 import dev.lockstep.apps.etcd.proto.TxnRequest;
 import dev.lockstep.apps.etcd.proto.WatchCreateRequest;
 import dev.lockstep.apps.etcd.proto.WatchResponse;
-import dev.lockstep.apps.etcd.store.EtcdService;
 import dev.lockstep.testsupport.Sizes;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -93,7 +92,7 @@ class DifferentialTest {
     try (DirectStore store = DirectStore.onDisk("512MiB")) {
       own = store.connect(1);
       run(1, SEEDS / 2, store);
-      store.contexts.upgrade(store.service, EtcdService.JUMPING_VERSION);
+      store.contexts.upgrade(store.service, 2);
       run(1 + SEEDS / 2, SEEDS / 2, store);
     }
   }

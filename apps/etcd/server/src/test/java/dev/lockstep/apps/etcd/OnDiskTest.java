@@ -11,7 +11,6 @@ import dev.lockstep.apps.etcd.proto.LeaseRevokeRequest;
 import dev.lockstep.apps.etcd.proto.PutRequest;
 import dev.lockstep.apps.etcd.proto.PutResponse;
 import dev.lockstep.apps.etcd.proto.RangeRequest;
-import dev.lockstep.apps.etcd.store.EtcdService;
 import dev.lockstep.apps.etcd.store.KeyRange;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.testkit.TestHost;
@@ -75,7 +74,7 @@ class OnDiskTest {
       etcd.kv.put(put(text("k"), "a").build());
       assertThat(host.store().get(text("lk").toByteArray())).as("as in 0.4").hasSize(20);
 
-      store.contexts.upgrade(store.service, EtcdService.JUMPING_VERSION);
+      store.contexts.upgrade(store.service, 2);
       etcd.kv.put(put(text("k"), "b").build());
       store.reload();
       PutResponse third = etcd.kv.put(put(text("k"), "c").setPrevKv(true).build());

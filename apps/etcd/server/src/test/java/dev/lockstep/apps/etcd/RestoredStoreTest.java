@@ -36,7 +36,7 @@ class RestoredStoreTest {
       put(store, "a");
       long oneVersion = store.service.stateBytes();
       assertThat(put(store, "b")).as("the log of release 0.4").isEqualTo(3);
-      store.contexts.upgrade(store.service, EtcdService.JUMPING_VERSION);
+      store.contexts.upgrade(store.service, 2);
       store.pass(1);
       long compacted = store.client(1).status().join().getStatus().getCompactRevision();
       assertThat(compacted).isBetween(1L << 49, 1L << 53);
@@ -55,7 +55,7 @@ class RestoredStoreTest {
   @Test
   void aShortRevisionOutrunsAStoreAtFullSpeed() {
     try (DirectStore store = restoredAt(1, 2)) {
-      store.contexts.upgrade(store.service, EtcdService.SHORT_JUMP_VERSION);
+      store.contexts.upgrade(store.service, EtcdService.VERSION);
       put(store, "before");
       long first = put(store, "after one restore");
       store.clock.advance(Duration.ofSeconds(1));
@@ -68,7 +68,7 @@ class RestoredStoreTest {
   void anOlderBackupOfAStoreWithLongRevisionsGetsThemToo() {
     TestHost host = new TestHost(Map.of()).restoredAfter(List.of(1L));
     try (DirectStore store = new DirectStore(host.restoredInVersions(List.of(2)))) {
-      store.contexts.upgrade(store.service, EtcdService.SHORT_JUMP_VERSION);
+      store.contexts.upgrade(store.service, EtcdService.VERSION);
       put(store, "in the backup");
       assertThat(put(store, "restored")).isGreaterThan(1L << 49);
     }
@@ -77,10 +77,10 @@ class RestoredStoreTest {
   @Test
   void aStoreWithLongRevisionsKeepsThem() {
     try (DirectStore store = restoredAt(1, 3)) {
-      store.contexts.upgrade(store.service, EtcdService.JUMPING_VERSION);
+      store.contexts.upgrade(store.service, 2);
       put(store, "before");
       long first = put(store, "restored by release 0.5");
-      store.contexts.upgrade(store.service, EtcdService.SHORT_JUMP_VERSION);
+      store.contexts.upgrade(store.service, EtcdService.VERSION);
       assertThat(put(store, "upgraded")).isEqualTo(first + 1);
       store.clock.advance(Duration.ofSeconds(1));
       assertThat(put(store, "restored again")).isGreaterThanOrEqualTo(first + 999_000);

@@ -95,7 +95,7 @@ class RetentionTest {
       etcd.put(put("k", ""));
     }
     assertThat(compacted()).isNegative();
-    assertThat(store.service.warnings()).singleElement().asString().contains("upgrade-rules");
+    assertThat(store.service.warnings()).singleElement().asString().contains("lockstep upgrade");
     store.rules = 2;
     for (int i = 0; i < 50; i++) {
       long revision = etcd.put(put("k", ""));

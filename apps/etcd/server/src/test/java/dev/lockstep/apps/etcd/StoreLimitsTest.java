@@ -145,7 +145,7 @@ class StoreLimitsTest {
     }
     assertRefused(EtcdError.TOO_LARGE, () -> etcd.put(put("k", "v".repeat(1600 << 10))));
     assertThatThrownBy(() -> etcd.txn(putOp(put("a", "")), rangeOp(prefix("k"))))
-        .hasMessageContainingAll("too large", "upgrade-rules");
+        .hasMessageContainingAll("too large", "lockstep upgrade");
     assertRefused(
         EtcdError.TOO_LARGE,
         () -> etcd.range(prefix("k").setSortTarget(RangeRequest.SortTarget.MOD)));
@@ -181,7 +181,7 @@ class StoreLimitsTest {
     etcd.fill("k", 100_001, "");
     long old = etcd.put(put("other", "")) - 1;
     assertThat(etcd.range(prefix("k").setRevision(old).setLimit(1)).getCount()).isEqualTo(100_001);
-    assertThatThrownBy(() -> etcd.delete(prefix("k"))).hasMessageContaining("upgrade-rules");
+    assertThatThrownBy(() -> etcd.delete(prefix("k"))).hasMessageContaining("lockstep upgrade");
     RangeRequest.Builder newest =
         prefix("k")
             .setLimit(1)

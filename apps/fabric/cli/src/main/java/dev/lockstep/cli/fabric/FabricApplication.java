@@ -33,9 +33,7 @@ public final class FabricApplication implements Application {
     return owns(folder) ? Optional.of(new FabricGroup()) : Optional.empty();
   }
 
-  @Override
-  @SuppressWarnings("deprecation")
-  public boolean owns(Path folder) throws IOException {
+  private static boolean owns(Path folder) throws IOException {
     if (FabricFolder.isNode(folder)) {
       return true;
     }
@@ -52,11 +50,5 @@ public final class FabricApplication implements Application {
   @Override
   public List<ProcessSpec> processes(Path clusterFolder) throws IOException {
     return FabricProcesses.of(FabricFolder.open(clusterFolder));
-  }
-
-  @Override
-  @SuppressWarnings("deprecation")
-  public void checkUse(CoreCommand command, Path folder) throws IOException {
-    new FabricGroup().checkCommand(command, folder);
   }
 }

@@ -52,12 +52,6 @@ final class FabricGroup implements GroupExtension, NodeProcesses {
   }
 
   @Override
-  public Optional<String> dangerUnderFirstRules() {
-    return Optional.of(
-        "the nodes would give the numbers of later blocks to new ones, which forks the chains");
-  }
-
-  @Override
   public boolean isManagedByNodes() {
     return true;
   }

@@ -121,7 +121,7 @@ class FabricCommandsTest {
 
   @Test
   void aMissingClientRootLeavesNoFolder() {
-    badInput(init("genesis/bft10.block", 4, "--client-root", temp + "/none.pem"), "none.pem");
+    badInput(init("genesis/bft10.block", 4, "--client-ca", temp + "/none.pem"), "none.pem");
     assertThat(temp.resolve("o")).doesNotExist();
   }
 

@@ -194,9 +194,7 @@ final class GatewayCommand implements Callable<Integer> {
     if (!invoker.keepsIdempotencyKeys()) {
       out.println(
           "Only this process remembers idempotency keys"
-              + (invoker instanceof ServiceProxy
-                  ? ", until 'lockstep view upgrade-rules DIR --to 3'."
-                  : "."));
+              + (invoker instanceof ServiceProxy ? ", until 'lockstep upgrade DIR'." : "."));
     }
     out.printf(
         "The gateway listens on %s. Its token is in %s.",

@@ -74,7 +74,7 @@ class ConsoleTest extends GroupTest {
 
   private ServingCommand console(String options) throws IOException {
     return ServingCommand.onThread(
-        group.path(""), group.arguments("console @g --port 0 " + options));
+        group.path(""), group.arguments("console @g --listen 0 " + options));
   }
 
   private String text(String id) {

@@ -86,7 +86,7 @@ class ShopTest extends GroupTest {
 
   @Test
   void argumentsComeInEitherFormAlsoAfterAnUpgrade() throws Exception {
-    start("--rules 3");
+    start("--founded-under 3");
     try (RunningGateway gateway = RunningGateway.of(group, "@g")) {
       assertThat(call(gateway, "shout", "\"a\"")).isEqualTo("200 \"a!\"");
       assertThat(call(gateway, "shout", "{\"value\":\"a\"}")).isEqualTo("200 \"a!\"");
@@ -130,9 +130,9 @@ class ShopTest extends GroupTest {
 
   @Test
   void olderGroupGetsNoQuotaFromItsSwitchOfRules() throws Exception {
-    start("--rules 3");
+    start("--founded-under 3");
     assertThat(group.refused("quota @g")).contains("lockstep upgrade");
-    group.ok("view upgrade-rules @g --to 4");
+    group.ok("upgrade @g --yes");
     assertThat(group.ok("quota @g")).contains("Quota: none");
     group.ok("down @g");
     group.ok("up @g");

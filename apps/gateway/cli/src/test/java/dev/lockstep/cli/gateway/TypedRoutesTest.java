@@ -81,11 +81,11 @@ class TypedRoutesTest extends GroupTest {
 
   @Test
   void olderGroupKeepsKeysAfterItsSwitchAndThroughARestore() throws Exception {
-    startOne("--rules 2");
+    startOne("--founded-under 2");
     assertThat(group.refused("call @g")).contains("no typed service");
     try (RunningGateway gateway = RunningGateway.of(group, "@g")) {
       assertThat(gateway.command.await("(Only this process.*)")).contains("--to 3");
-      assertThat(group.ok("view upgrade-rules @g --to 3")).contains("version 3");
+      assertThat(group.ok("upgrade @g --yes")).contains("version 3");
       assertThat(gateway.ask("PUT", "/v1/kv/a", "1")).startsWith("200");
       assertThat(gateway.ask("DELETE", "/v1/kv/a", null, "If-Match", "*", KEY, "k"))
           .startsWith("200");

@@ -9,8 +9,8 @@ import dev.lockstep.cli.Text;
 import dev.lockstep.cli.cluster.Connector;
 import dev.lockstep.cli.managers.ApprovalOptions;
 import dev.lockstep.cli.managers.DefaultQuota;
-import dev.lockstep.cli.managers.QuotaChange;
 import dev.lockstep.cli.managers.QuotaOptions;
+import dev.lockstep.cli.managers.StateQuotaCommand;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.cli.options.Synopses;
 import dev.lockstep.client.ServiceProxy;
@@ -245,13 +245,11 @@ abstract class ServiceCommand implements Callable<Integer> {
           if (invoker instanceof RoutingClient) {
             throw new IOException("Each group has its own quota; give the folder of a group");
           } else if (options.isChange()
-              && !new QuotaChange(directory, (ServiceProxy) invoker, this::quotaClient)
-                  .set(
-                      wanted,
-                      options.allUpgraded(),
-                      Duration.ofSeconds(timeoutSeconds),
-                      approval,
-                      out())) {
+              && !approval.carryOut(
+                  directory,
+                  (ServiceProxy) invoker,
+                  StateQuotaCommand.of(quotaClient(invoker), wanted),
+                  out())) {
             return 0;
           }
           Optional<QuotaClient.Usage> usage = quotaClient(invoker).usage();

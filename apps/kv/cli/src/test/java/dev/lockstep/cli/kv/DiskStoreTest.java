@@ -117,7 +117,6 @@ class DiskStoreTest {
     assertThat(group.refused("init @g --store disk --heap 1GiB")).contains("--disk");
     assertThat(group.refused("init @g --disk 9GiB")).contains("--store disk");
     assertThat(group.refused("init @g --store disk --disk 9MiB")).contains("at least 1GiB");
-    assertThat(group.refused("init @g --store disk --rules 1")).contains("rules version 2");
     assertThat(group.refused("init @g --parameter lockstep.store=disk")).contains("use --store");
     assertThat(group.path("g")).doesNotExist();
     assertThat(group.ok("init @g --store disk --disk 16GiB")).contains("on disk", "2048.0 MiB");

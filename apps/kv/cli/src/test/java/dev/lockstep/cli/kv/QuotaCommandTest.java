@@ -3,17 +3,11 @@ package dev.lockstep.cli.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Service;
-import dev.lockstep.api.Snapshot;
-import dev.lockstep.cli.cluster.Connector;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.TestGroup;
-import dev.lockstep.cli.managers.ApprovalOptions;
 import dev.lockstep.cli.managers.DefaultQuota;
-import dev.lockstep.cli.managers.QuotaChange;
 import dev.lockstep.cli.managers.QuotaOptions;
-import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ClusterKeys;
@@ -21,19 +15,15 @@ import dev.lockstep.config.Durability;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.services.kv.KeyValueService;
-import dev.lockstep.services.kv.KeyValueStore;
 import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -64,7 +54,7 @@ class QuotaCommandTest {
     ClusterKeys keys = ClusterKeys.generate(size);
     ClusterConfig config =
         ClusterConfig.builder("quota")
-            .rulesVersion(1)
+            .quota(0)
             .managers(List.of(keys.manager()), 1)
             .hosts(keys, Collections.nCopies(size, "127.0.0.1"), TestGroup.freePorts())
             .build();
@@ -125,37 +115,6 @@ class QuotaCommandTest {
   }
 
   @Test
-  void theFirstQuotaWaitsForTheLastUpgrade() throws Exception {
-    create(4);
-    for (int id = 0; id < 3; id++) {
-      start(id, new KeyValueService());
-    }
-    start(3, new WithoutQuota());
-    try (Connector.Connection client =
-        Connector.overNetwork(cluster.path(), Duration.ofSeconds(60))) {
-      QuotaChange change =
-          new QuotaChange(
-              cluster.path(),
-              (ServiceProxy) client.invoker(),
-              each -> new KeyValueStore(each).quota());
-      assertThatThrownBy(
-              () ->
-                  change.set(
-                      OptionalLong.of(1),
-                      false,
-                      Duration.ofSeconds(1),
-                      new ApprovalOptions(),
-                      new PrintWriter(new StringWriter())))
-          .hasMessageContaining("Not every member confirmed");
-    }
-    assertThat(metric("lockstep.state.quota.bytes")).isZero();
-
-    replicas.remove(3).close();
-    start(3, new KeyValueService());
-    assertThat(kv("quota", "1MiB", "--json")).contains("\"quota_bytes\" : 1048576");
-  }
-
-  @Test
   void upGivesOnlyANewGroupItsQuota() throws Exception {
     try (TestGroup group = new TestGroup(folder)) {
       group.init("--replicas 1");
@@ -189,32 +148,5 @@ class QuotaCommandTest {
   void otherSizesAreRefused(String size) {
     assertThatThrownBy(CommandLine.populateCommand(new QuotaOptions(), size)::bytes)
         .hasMessageContaining("such as 500MiB");
-  }
-
-  /** Refuses unordered quota reads, as a release without quotas does. */
-  private static final class WithoutQuota implements Service {
-    private final KeyValueService store = new KeyValueService();
-
-    @Override
-    public byte[] executeOrdered(byte[] command, MessageContext context) {
-      return store.executeOrdered(command, context);
-    }
-
-    @Override
-    public byte[] executeUnordered(byte[] command, MessageContext context) {
-      return command[1] < 0
-          ? store.executeOrdered(command, context)
-          : store.executeUnordered(command, context);
-    }
-
-    @Override
-    public Snapshot snapshot() {
-      return store.snapshot();
-    }
-
-    @Override
-    public void restore(InputStream in) throws IOException {
-      store.restore(in);
-    }
   }
 }

@@ -5,8 +5,10 @@ import dev.lockstep.cli.ManagerCommand;
 import dev.lockstep.cli.managers.ApprovalOptions;
 import dev.lockstep.cli.options.ClientNames;
 import dev.lockstep.cli.options.ReportOption;
+import dev.lockstep.cli.upgrade.Upgrades;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.protocol.view.GroupRule;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -78,7 +80,7 @@ final class LedgerAuditorsCommand implements Callable<Integer> {
       SetAuditors shown =
           new SetAuditors(LedgerAuditors.read(proxy, client.cluster().parameters()));
       if (!added.isEmpty() || !removed.isEmpty()) {
-        GroupArgument.requireSecondRules(proxy);
+        Upgrades.require(GroupRule.PRESENT_MANAGERS, proxy.view());
         shown = new SetAuditors(changed(shown.next()));
         if (!approval.carryOut(group.directory(), proxy, shown, out)) {
           return report.result("pending", true);

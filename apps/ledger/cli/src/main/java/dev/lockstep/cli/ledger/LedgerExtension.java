@@ -121,14 +121,6 @@ final class LedgerExtension implements GroupExtension {
   }
 
   @Override
-  public Optional<String> dangerUnderFirstRules() {
-    return isNotary
-        ? Optional.of(
-            "the notary forgets all commits since the backup, so their states can be SPENT TWICE")
-        : Optional.empty();
-  }
-
-  @Override
   public List<String> restoreWarnings() {
     List<String> warnings = new ArrayList<>();
     warnings.add(

@@ -3,7 +3,7 @@ package dev.lockstep.cli.ledger;
 import dev.lockstep.apps.ledger.LedgerQuota;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.ManagerCommand;
-import dev.lockstep.cli.managers.ApprovalsFileOptions;
+import dev.lockstep.cli.managers.ApprovalOptions;
 import dev.lockstep.cli.options.ReportOption;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
@@ -51,7 +51,7 @@ final class LedgerQuotaCommand implements Callable<Integer> {
       description = "The new quota, such as 100GiB. It needs the managers' approval.")
   private @Nullable String size;
 
-  @Mixin private ApprovalsFileOptions approval;
+  @Mixin private ApprovalOptions approval;
 
   @Mixin private ReportOption report;
 
@@ -60,9 +60,7 @@ final class LedgerQuotaCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (size == null && approval.hasFile()) {
-      throw new IOException("--approvals needs the new SIZE");
-    }
+
     long bytes;
     try {
       bytes = size == null ? 0 : LedgerQuota.parse("SIZE", size);

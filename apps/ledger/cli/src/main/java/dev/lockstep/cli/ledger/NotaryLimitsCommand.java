@@ -8,7 +8,9 @@ import dev.lockstep.apps.ledger.notary.NotaryStatus;
 import dev.lockstep.cli.managers.ApprovalOptions;
 import dev.lockstep.cli.options.ClientNames;
 import dev.lockstep.cli.options.ReportOption;
+import dev.lockstep.cli.upgrade.Upgrades;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.protocol.view.GroupRule;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -96,7 +98,7 @@ final class NotaryLimitsCommand implements Callable<Integer> {
   static NotaryStatus status(ServiceProxy proxy) {
     LedgerClient ledger = new LedgerClient(proxy);
     ledger.size(); // brings the proxy to the current view
-    GroupArgument.requireSecondRules(proxy);
+    Upgrades.require(GroupRule.PRESENT_MANAGERS, proxy.view());
     return new NotaryClient(ledger).status();
   }
 

@@ -1,5 +1,6 @@
 package dev.lockstep.cli.ledger;
 
+import dev.lockstep.api.ExecutionRule;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.apps.ledger.LedgerClient;
 import dev.lockstep.apps.ledger.notary.NotaryClient;
@@ -14,7 +15,6 @@ import dev.lockstep.http.Problem;
 import dev.lockstep.http.Request;
 import dev.lockstep.http.Response;
 import dev.lockstep.http.Route;
-import dev.lockstep.protocol.view.RulesVersion;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -134,7 +134,7 @@ final class NotaryRoutes {
     }
     boolean isHeld =
         !proxy.trust().domains().restored().isEmpty()
-            && proxy.view().rulesVersion() > RulesVersion.FIRST
+            && ExecutionRule.MANAGED_LEDGER.holdsUnder(proxy.view().rulesVersion())
             && notary.status().isHeld();
     Optional<String> consumer = notary.consumed(state).map(TxId::hex);
     if (consumer.isEmpty() && isHeld) {

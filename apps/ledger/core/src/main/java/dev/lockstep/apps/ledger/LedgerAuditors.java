@@ -1,10 +1,10 @@
 package dev.lockstep.apps.ledger;
 
+import dev.lockstep.api.ExecutionRule;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.protocol.bytes.Encoder;
-import dev.lockstep.protocol.view.RulesVersion;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -42,7 +42,7 @@ public record LedgerAuditors(long serial, boolean everybody, SortedSet<UUID> cli
   /** The current ones of the group with these parameters. */
   public static LedgerAuditors read(ServiceProxy proxy, Map<String, String> parameters) {
     new LedgerClient(proxy).size(); // brings the proxy to the current view
-    if (proxy.view().rulesVersion() == RulesVersion.FIRST) {
+    if (!ExecutionRule.MANAGED_LEDGER.holdsUnder(proxy.view().rulesVersion())) {
       return initial(parameters);
     }
     try {

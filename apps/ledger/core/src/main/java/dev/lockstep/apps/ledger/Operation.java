@@ -1,6 +1,6 @@
 package dev.lockstep.apps.ledger;
 
-import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.api.ExecutionRule;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -68,7 +68,8 @@ enum Operation {
   /** As {@link #of(byte[])}. Under rules version 1, the auditors' operations are the service's. */
   static @Nullable Operation of(byte[] bytes, int rulesVersion) {
     Operation found = of(bytes);
-    return rulesVersion == RulesVersion.FIRST && (found == AUDITORS || found == SET_AUDITORS)
+    return !ExecutionRule.MANAGED_LEDGER.holdsUnder(rulesVersion)
+            && (found == AUDITORS || found == SET_AUDITORS)
         ? null
         : found;
   }

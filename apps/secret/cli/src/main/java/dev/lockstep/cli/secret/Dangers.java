@@ -2,7 +2,7 @@ package dev.lockstep.cli.secret;
 
 import dev.lockstep.apps.secret.Protection;
 import dev.lockstep.apps.secret.SecretInfo;
-import dev.lockstep.apps.secret.SecretService;
+import dev.lockstep.apps.secret.SecretRule;
 import dev.lockstep.cli.cluster.Loss;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.ViewChange;
@@ -68,7 +68,7 @@ record Dangers(ViewChange before, ViewChange after, boolean isRestore) {
             ? "could be read by f = " + faults + " replicas"
             : "may have a value that once had a threshold of " + faults + " or less";
     String upgrade =
-        before.serviceVersion() < SecretService.VERSION
+        !SecretRule.LATER_OPERATIONS.holdsUnder(before.serviceVersion())
             ? "run 'lockstep view upgrade-service', and "
             : "";
     String reshare =

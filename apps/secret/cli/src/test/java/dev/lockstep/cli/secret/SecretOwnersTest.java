@@ -45,7 +45,7 @@ class SecretOwnersTest extends GroupTest {
 
   @Test
   void secretOfAnOlderGroupOutlivesItsOwner() throws IOException {
-    start(" --rules 2");
+    start(" --founded-under 2");
     group.ok("client-cert @g stranger");
     assertThat(group.refused("view revoke @g leaver")).contains("--give-up db/root");
     assertThat(group.ok("view revoke @g leaver --force")).contains("given up", "db/root");
@@ -140,7 +140,7 @@ class SecretOwnersTest extends GroupTest {
 
   @Test
   void firstVersionOfTheServiceCannotVouchForEarlierThresholds() throws IOException {
-    start(" --replicas 7 --faults 1 --rules 2");
+    start(" --replicas 7 --faults 1 --founded-under 2");
     group.ok("secret reshare @g/client-leaver --threshold 3");
     assertThat(group.refused("view set-faults @g 2")).contains("upgrade-service");
     assertThat(group.json("secret status @g").get("possibly_exposed")).hasSize(1);

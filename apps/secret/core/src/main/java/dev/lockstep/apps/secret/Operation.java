@@ -50,7 +50,7 @@ enum Operation {
   static final int FORMAT = 0x71;
 
   boolean isIn(int serviceVersion) {
-    return compareTo(WRITE) < 0 || serviceVersion >= SecretService.VERSION;
+    return compareTo(WRITE) < 0 || SecretRule.LATER_OPERATIONS.holdsUnder(serviceVersion);
   }
 
   boolean isOrdered() {

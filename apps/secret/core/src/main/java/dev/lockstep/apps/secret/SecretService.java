@@ -32,10 +32,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class SecretService extends StoredQuotaService
     implements DirectQueries, VersionedService, ServiceHealth {
-  /**
-   * Version 2 adds the managers' decisions and more kinds of events, and guards thresholds and
-   * deletions.
-   */
+  /** The newest version. {@link SecretRule} says what each one changes. */
   public static final int VERSION = 2;
 
   private static final int MAX_APPROVAL_BYTES = 8 << 10;
@@ -239,7 +236,7 @@ public final class SecretService extends StoredQuotaService
                 List.of())
             : owned(name, client);
     require(version == before.version() + 1, name, Reason.CHANGED);
-    if (context.serviceVersion() >= VERSION) {
+    if (SecretRule.GUARDED_THRESHOLDS.holdsUnder(context.serviceVersion())) {
       checkWrite(before, isFree, intent, envelope, client);
     }
     Event.Kind kind = intent.isReshare ? Event.Kind.RESHARE : Event.Kind.PUT;
@@ -277,7 +274,7 @@ public final class SecretService extends StoredQuotaService
 
   private void putInfo(Protection protection, MessageContext context) {
     records.put(protection.info());
-    if (context.serviceVersion() >= VERSION) {
+    if (SecretRule.GUARDED_THRESHOLDS.holdsUnder(context.serviceVersion())) {
       records.put(protection);
     }
   }
@@ -330,7 +327,9 @@ public final class SecretService extends StoredQuotaService
   private void erase(SecretInfo info, List<UUID> owners, Event.Kind kind, MessageContext context)
       throws RefusedException {
     String name = info.name();
-    long version = info.version() + (context.serviceVersion() >= VERSION ? 1 : 0);
+    long version =
+        info.version()
+            + (SecretRule.COUNTED_DELETIONS.holdsUnder(context.serviceVersion()) ? 1 : 0);
     changeInSteps(
         0,
         () -> {
@@ -408,7 +407,8 @@ public final class SecretService extends StoredQuotaService
     if (content == null) {
       throw new SecretException(name, Reason.UNKNOWN);
     }
-    if (!info.mayRead(context.client()) && context.serviceVersion() >= VERSION) {
+    if (!info.mayRead(context.client())
+        && SecretRule.RECORDED_REFUSALS.holdsUnder(context.serviceVersion())) {
       changeBeyondQuota(() -> records.logRefusal(info, context));
     }
     require(info.mayRead(context.client()), name, Reason.NOT_A_READER);

@@ -364,7 +364,7 @@ class ShardsCommandsTest {
   @Test
   @Tag("slow")
   void theBenchmarkRunsAndPlots() throws IOException {
-    assertThat(group.ok("shards bench --rounds 1 --seconds 1 --move-mib 2 --plot @plot.svg"))
+    assertThat(group.ok("shards bench --rounds 1 --seconds 1 --move-mib 2 --svg @plot.svg"))
         .contains("after balancing", "two groups", "longest pause", "plain kv");
     assertThat(Files.readString(group.path("plot.svg"))).contains("balance --apply");
   }

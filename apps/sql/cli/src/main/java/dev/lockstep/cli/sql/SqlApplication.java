@@ -2,9 +2,7 @@ package dev.lockstep.cli.sql;
 
 import dev.lockstep.cli.Application;
 import dev.lockstep.cli.GroupExtension;
-import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.ProcessSpec;
-import dev.lockstep.launch.ReplicaProcesses;
 import dev.lockstep.sql.client.SqlClusterFile;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.IOException;
@@ -12,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /** Registers {@code lockstep sql}. */
@@ -36,9 +33,7 @@ public final class SqlApplication implements Application {
     return owns(folder) ? Optional.of(new SqlGroup()) : Optional.empty();
   }
 
-  @Override
-  @SuppressWarnings("deprecation")
-  public boolean owns(Path folder) {
+  private static boolean owns(Path folder) {
     Path parent = folder.toAbsolutePath().normalize().getParent();
     boolean isOtherCluster =
         Files.exists(folder.resolve("cluster.yaml"))
@@ -62,17 +57,5 @@ public final class SqlApplication implements Application {
 
   private static boolean isCluster(Path folder) {
     return Files.exists(folder.resolve(SqlClusterFile.NAME));
-  }
-
-  @Override
-  @SuppressWarnings("deprecation")
-  public void checkUse(CoreCommand command, Path folder) throws IOException {
-    new SqlGroup().checkCommand(command, folder);
-  }
-
-  @Override
-  @SuppressWarnings("deprecation")
-  public Optional<Function<ReplicaDirectory, ReplicaProcesses.Command>> replicaCommand() {
-    return Optional.of(SqlGroup::run);
   }
 }

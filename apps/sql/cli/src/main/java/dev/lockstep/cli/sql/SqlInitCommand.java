@@ -139,13 +139,7 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
     if (locale != null && !(engine == Engine.POSTGRES && locale.matches("C|\\w+\\.(UTF-8|utf8)"))) {
       throw bad("--locale is C or a name like en_US.UTF-8, and needs --engine postgres");
     }
-    // Replicas of release 0.4, which need the earlier rules, would ignore a locale.
-    boolean knowsLocales = options.rulesVersion() >= 3;
-    String chosen = locale != null ? locale : makesServers && knowsLocales ? "C.UTF-8" : "C";
-    if (!knowsLocales && !chosen.equals("C")) {
-      throw bad(
-          "--locale needs version 3 of the group's rules; leave out --rules, and upgrade all replicas in --join");
-    }
+    String chosen = locale != null ? locale : makesServers ? "C.UTF-8" : "C";
     Limits limits = limits();
     ClusterDirectory made =
         options.create(

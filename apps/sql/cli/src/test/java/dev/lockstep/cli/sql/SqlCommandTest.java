@@ -87,24 +87,12 @@ class SqlCommandTest {
   @Test
   void onlyGroupsWithoutEarlierReplicasGetALocale() throws Exception {
     Path shop = directory.resolve("shop");
-    Path mixed = directory.resolve("mixed");
 
     assertThat(run("sql", "init", shop.toString(), "--engine=postgres", "--locale=de; rm"))
         .isEqualTo(2);
-    assertThat(
-            run(
-                "sql",
-                "init",
-                shop.toString(),
-                "--engine=postgres",
-                "--rules=2",
-                "--locale=C.UTF-8"))
-        .isEqualTo(2);
     assertThat(run("sql", "init", shop.toString(), "--engine=postgres")).isZero();
-    assertThat(run("sql", "init", mixed.toString(), "--engine=postgres", "--rules=2")).isZero();
 
     assertThat(shop.resolve("cluster.yaml")).content().contains("C.UTF-8");
-    assertThat(mixed.resolve("cluster.yaml")).content().doesNotContain("locale");
   }
 
   @Test

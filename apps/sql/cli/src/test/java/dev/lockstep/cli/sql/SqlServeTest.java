@@ -43,7 +43,7 @@ class SqlServeTest {
       processes.awaitHealth(() -> false);
       try (ServingCommand front =
           ServingCommand.onThread(
-              folder, List.of("sql", "serve", shop.toString(), "--port", "0"))) {
+              folder, List.of("sql", "serve", shop.toString(), "--listen", "0"))) {
         String port = front.await("-p (\\d+)\n");
         OutsideProgram.run(
             folder,

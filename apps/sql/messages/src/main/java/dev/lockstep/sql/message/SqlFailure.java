@@ -29,8 +29,6 @@ public record SqlFailure(String sqlState, int vendorCode, String message) {
   /** With SQLState 40001: the {@link SqlCommand.Lease} has ended, and what it did is undone. */
   public static final int LEASE_LOST = 40_995;
 
-  private static final int RESERVED = 40_994;
-
   /** With SQLState 54000: one command cannot hold it, though a {@link SqlCommand.Lease} may. */
   public static final int TOO_LARGE = 54_999;
 
@@ -43,26 +41,6 @@ public record SqlFailure(String sqlState, int vendorCode, String message) {
   /** Whether it is {@link #conflict}. */
   public boolean isConflict() {
     return sqlState.equals("40001") && vendorCode == CONFLICT;
-  }
-
-  /**
-   * Of a step that wants a row of another transaction.
-   *
-   * @deprecated only replicas of release 0.5 answer this
-   */
-  @Deprecated
-  public static SqlFailure reserved() {
-    return new SqlFailure("40001", RESERVED, "another transaction holds the row; run it again");
-  }
-
-  /**
-   * Whether it is {@link #reserved}.
-   *
-   * @deprecated only replicas of release 0.5 answer that
-   */
-  @Deprecated
-  public boolean isReserved() {
-    return sqlState.equals("40001") && vendorCode == RESERVED;
   }
 
   /** Of a transaction that {@link SqlCommand.Commit#vouchers} are needed for. */

@@ -3,7 +3,7 @@ package dev.lockstep.protocol.replica.delivery;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.state.ReplyCache;
-import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.View;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -111,7 +111,7 @@ public final class BatchResults {
 
   private Set<Long> sessionsApart() {
     View view = delivery.view();
-    if (view == null || view.rulesVersion() >= RulesVersion.FOURTH) {
+    if (view == null || GroupRule.RESULTS_COUNT_TOGETHER.holdsIn(view)) {
       return Set.of();
     }
     Set<Long> sessions = new HashSet<>(delivery.disturbed());

@@ -40,7 +40,6 @@ public final class EffectComparison {
     /** The first instance that has not been compared with it. */
     long next;
 
-    boolean compares;
     boolean hasDiverged;
 
     void startOver() {
@@ -110,13 +109,13 @@ public final class EffectComparison {
   /** The peer may have restarted, and so executed its log again or been repaired. */
   public void onReconnect(int peer) {
     peers.of(peer).startOver();
-    peers.of(peer).compares = false;
+
     peers.of(peer).hasDiverged = false;
   }
 
   /** Answers with as much of the range as is here. */
   public void onFetch(int from, FetchEffects fetch) {
-    peers.of(from).compares = true;
+
     peers.of(from).hasDiverged = fetch.diverged();
     long first = Math.max(fetch.first(), own.first());
     if (!isCounted()
@@ -201,10 +200,5 @@ public final class EffectComparison {
   /** Whether the peer says so of itself. */
   public boolean hasDiverged(int peer) {
     return peers.of(peer).hasDiverged;
-  }
-
-  /** False for a peer of an earlier release, which has only the {@link ResultComparison}. */
-  public boolean isComparedWith(int peer) {
-    return peers.of(peer).compares;
   }
 }

@@ -42,8 +42,6 @@ public final class Grants {
   /** The earlier process granted no lease of a higher regency. */
   private long promisedBefore;
 
-  private boolean isUpgraded;
-
   /**
    * The instances whose regencies can be compared with that promise. None without an intact log.
    */
@@ -75,11 +73,6 @@ public final class Grants {
     onAsked(self, Long.MAX_VALUE);
   }
 
-  /** Release 0.4 also grants leases of a regency whose promise is not stored yet. */
-  public void onUpgraded() {
-    isUpgraded = true;
-  }
-
   /** A STOP or STATUS has just arrived. Unlike RELEASE it is repeated, and outlives a restart. */
   public void onAsked(int replica, long regency) {
     Grant grant = grants.get(replica);
@@ -97,7 +90,7 @@ public final class Grants {
   private boolean haveAllGivenUp() {
     View view = views.newest();
     Certificate last = log.last() < view.firstInstance() ? null : log.certificateOrNull(log.last());
-    if (isUpgraded || last == null || !isComparable.test(log.last())) {
+    if (last == null || !isComparable.test(log.last())) {
       return false;
     }
     for (long regency = Math.max(last.regency(), promisedBefore - view.size());

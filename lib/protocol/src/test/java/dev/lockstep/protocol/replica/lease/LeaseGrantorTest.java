@@ -109,11 +109,4 @@ class LeaseGrantorTest {
     assertThat(bindsAfterRestart(2, true, 0, 3)).as("replica 2 may hold one").isTrue();
     assertThat(bindsAfterRestart(0, false, 0, 1)).as("no decision since a restore").isTrue();
   }
-
-  @Test
-  void theFirstStartAfterAnUpgradeBindsForTheWholeLease() {
-    assertThat(bindsAfterRestart(0, true, 0, 1)).isFalse();
-    facts.grants.onUpgraded();
-    assertThat(facts.grants.end()).isEqualTo(LENGTH);
-  }
 }

@@ -15,6 +15,13 @@ public enum Rules {
     return values()[version - 1];
   }
 
+  /**
+   * Whether contracts call each other, code has numbers and migrates, and the managers set limits.
+   */
+  public boolean hasMessages() {
+    return this != FIRST;
+  }
+
   /** Whether these are the third or later ones. */
   public boolean followsWasmd() {
     return compareTo(THIRD) >= 0;

@@ -66,17 +66,6 @@ public final class Gateway implements AutoCloseable {
       this(address, tls, advertisedUrl, memoryBytes, false);
     }
 
-    /**
-     * The same options with that warning.
-     *
-     * @deprecated no client is refused for its password any more
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public Options refusingPasswords() {
-      return new Options(address, tls, advertisedUrl, memoryBytes, false);
-    }
-
     /** The same options without that warning. */
     public Options ignoringPasswords() {
       return new Options(address, tls, advertisedUrl, memoryBytes, true);

@@ -17,6 +17,7 @@ import dev.lockstep.apps.etcd.proto.Tick;
 import dev.lockstep.apps.etcd.proto.TxnRequest;
 import dev.lockstep.apps.etcd.proto.TxnResponse;
 import dev.lockstep.apps.etcd.store.EtcdError;
+import dev.lockstep.apps.etcd.store.EtcdRule;
 import dev.lockstep.apps.etcd.store.RequestChecks;
 import dev.lockstep.grpc.CallResets;
 import io.grpc.Status;
@@ -79,7 +80,7 @@ final class KvEndpoint extends KVGrpc.KVImplBase {
               if (request.getRevision() > 0 || Calls.error(failure) != EtcdError.COMPACTED) {
                 return CompletableFuture.failedFuture(failure);
               }
-              return store.lastStatus().getRulesVersion() > 1 || restarts == MAX_RESTARTS
+              return EtcdRule.hasRetention(store.lastStatus()) || restarts == MAX_RESTARTS
                   ? heldRange(request, share)
                   : range(request, share, restarts + 1);
             });
@@ -169,11 +170,11 @@ final class KvEndpoint extends KVGrpc.KVImplBase {
   private CompletableFuture<Reply> explain(TxnRequest request, Throwable failure) {
     boolean isData =
         Calls.error(failure) == EtcdError.TOO_LARGE
-            && store.lastStatus().getRulesVersion() == 0
+            && !EtcdRule.hasRetention(store.lastStatus())
             && request.getSerializedSize() < RequestChecks.MAX_REQUEST_BYTES / 2;
     String text =
         EtcdError.TOO_LARGE.text()
-            + ": it concerns over 100,000 keys or 16 MiB, which needs 'lockstep view upgrade-rules DIR'";
+            + ": it concerns over 100,000 keys or 16 MiB, which needs 'lockstep upgrade DIR'";
     return CompletableFuture.failedFuture(
         isData ? Status.INVALID_ARGUMENT.withDescription(text).asRuntimeException() : failure);
   }

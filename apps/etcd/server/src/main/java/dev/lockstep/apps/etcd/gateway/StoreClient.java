@@ -11,6 +11,7 @@ import dev.lockstep.apps.etcd.proto.StoreStatus;
 import dev.lockstep.apps.etcd.proto.Tick;
 import dev.lockstep.apps.etcd.store.EtcdError;
 import dev.lockstep.apps.etcd.store.EtcdException;
+import dev.lockstep.apps.etcd.store.EtcdRule;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -89,7 +90,7 @@ public final class StoreClient {
   /** Under the first rules the store does not say so, and only this client's refusals are known. */
   public boolean isFull(StoreStatus status) {
     long quota = status.getQuotaBytes();
-    return status.getRulesVersion() > 1
+    return EtcdRule.hasRetention(status)
         ? status.getFull()
         : quota > 0
             && status.getUsedBytes() + Math.min(refusedBytes + LEAST_PUT_BYTES, quota / 2) > quota;

@@ -3,6 +3,7 @@ package dev.lockstep.apps.etcd.store;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.api.BatchExecutable;
 import dev.lockstep.api.DiskReserve;
+import dev.lockstep.api.ExecutionRule;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Recoverable;
@@ -42,14 +43,9 @@ public final class EtcdService
         ServiceHealth,
         VersionedService,
         DiskReserve {
-  /**
-   * From this version of the service on, a restore moves the revision ahead, and a put on disk need
-   * not read the value that it replaces.
-   */
-  public static final int JUMPING_VERSION = 2;
 
-  /** From this version on, that revision has at most 14 digits. */
-  public static final int SHORT_JUMP_VERSION = 3;
+  /** The newest version. {@link EtcdRule} says what each one changes. */
+  public static final int VERSION = 3;
 
   private final List<Long> restores;
 
@@ -82,7 +78,7 @@ public final class EtcdService
 
   @Override
   public int version() {
-    return SHORT_JUMP_VERSION;
+    return VERSION;
   }
 
   @Override
@@ -92,19 +88,17 @@ public final class EtcdService
 
   @Override
   public byte[][] executeOrdered(byte[][] commands, List<MessageContext> contexts) {
-    if (approvals.rulesVersion() > 1) {
+    if (ExecutionRule.ETCD_RETENTION.holdsUnder(approvals.rulesVersion())) {
       state.upgradeRules();
     }
     MessageContext first = contexts.get(0);
-    state.keys.indexHeaders(first.serviceVersion() >= JUMPING_VERSION);
-    if (first.serviceVersion() >= JUMPING_VERSION) {
+    state.keys.indexHeaders(EtcdRule.INDEXED_HEADERS.holdsUnder(first.serviceVersion()));
+    if (EtcdRule.JUMP_AFTER_RESTORE.holdsUnder(first.serviceVersion())) {
       long count = restores.stream().filter(after -> after < first.instance()).count();
       // Clients may hold the long revisions of an earlier restore, which an older backup lacks.
       boolean isShort =
-          first.serviceVersion() >= SHORT_JUMP_VERSION
-              && restoredVersions.stream()
-                  .limit(count)
-                  .allMatch(each -> each >= SHORT_JUMP_VERSION);
+          EtcdRule.SHORT_JUMP.holdsUnder(first.serviceVersion())
+              && restoredVersions.stream().limit(count).allMatch(EtcdRule.SHORT_JUMP::holdsUnder);
       state.afterRestores(count, first.timestampMicros(), isShort);
     }
     long before = state.keys.revision();
@@ -220,7 +214,7 @@ public final class EtcdService
   @Override
   public List<String> warnings() {
     return ignoresRetention
-        ? List.of("the store's retention has no effect before 'lockstep view upgrade-rules DIR'")
+        ? List.of("the store's retention has no effect before 'lockstep upgrade DIR'")
         : List.of();
   }
 }

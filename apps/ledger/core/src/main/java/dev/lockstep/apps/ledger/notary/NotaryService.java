@@ -1,6 +1,7 @@
 package dev.lockstep.apps.ledger.notary;
 
 import dev.lockstep.api.DiskReserve;
+import dev.lockstep.api.ExecutionRule;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.RequestVerifier;
@@ -19,7 +20,6 @@ import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
-import dev.lockstep.protocol.view.RulesVersion;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -101,7 +101,7 @@ public final class NotaryService
 
   /** Under rules version 1 the notary answers exactly as release c3efe50e does. */
   private boolean isManaged() {
-    return approvals.rulesVersion() > RulesVersion.FIRST;
+    return ExecutionRule.MANAGED_LEDGER.holdsUnder(approvals.rulesVersion());
   }
 
   /** Keeps junk out of the ledger, and unlisted clients too for as long as the list is fixed. */

@@ -52,21 +52,11 @@ public interface EngineTransaction {
   }
 
   /**
-   * Like {@link #executeTogetherOrNull} for a change that returns one BIGINT for each row.
-   *
-   * @return the counts, followed by the sum of those values
-   * @deprecated replicas call {@link #sumTogetherOrNull(String, List, RowConsumer)}
-   */
-  @Deprecated
-  default long[] sumTogetherOrNull(String sql, List<List<SqlParameter>> values)
-      throws SQLException {
-    return null;
-  }
-
-  /**
-   * The same for a change that returns texts before that BIGINT.
+   * Like {@link #executeTogetherOrNull} for a change that returns texts and one BIGINT for each
+   * row.
    *
    * @param returned gets each row, with all its values as texts; perhaps more than once
+   * @return the counts, followed by the sum of the BIGINTs
    */
   default long[] sumTogetherOrNull(
       String sql, List<List<SqlParameter>> values, RowConsumer returned) throws SQLException {

@@ -112,12 +112,6 @@ final class PostgresTransaction extends JdbcTransaction {
   }
 
   @Override
-  @Deprecated
-  public long[] sumTogetherOrNull(String sql, List<List<SqlParameter>> values) throws SQLException {
-    return sumTogetherOrNull(sql, values, row -> {});
-  }
-
-  @Override
   public long[] sumTogetherOrNull(String sql, List<List<SqlParameter>> values, RowConsumer returned)
       throws SQLException {
     return values.size() < TOGETHER_LEAST

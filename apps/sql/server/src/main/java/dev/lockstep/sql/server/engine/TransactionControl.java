@@ -48,16 +48,6 @@ public interface TransactionControl {
         "the engine does not support version 3 of the SQL rules");
   }
 
-  /**
-   * Names no rows.
-   *
-   * @deprecated nothing asks for them
-   */
-  @Deprecated
-  default Set<RowLock> addedRows(RowChanges changes) throws SQLException {
-    return Set.of();
-  }
-
   /** Like {@link #locks} after a recording, but very many rows may lock their tables whole. */
   default Set<RowLock> escalatedLocks(@Nullable RowChanges changes) throws SQLException {
     return locks(changes);
