@@ -107,22 +107,22 @@ public record Condition(Code code, String message, String remedy) {
       return remedy;
     }
 
-    Condition because(String message) {
+    public Condition because(String message) {
       return new Condition(this, message);
     }
 
     /** Whether it keeps the replica from voting or from answering clients. */
-    boolean disables() {
+    public boolean disables() {
       return severity == Severity.UNAVAILABLE || this == NOT_EXECUTING;
     }
   }
 
   /** As in JSON and in metrics. */
-  static String label(Enum<?> value) {
+  public static String label(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT);
   }
 
-  void addTo(ArrayNode json) {
+  public void addTo(ArrayNode json) {
     json.addObject()
         .put("code", label(code))
         .put("severity", label(code.severity))

@@ -12,6 +12,8 @@ import dev.lockstep.config.ViewProofs;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.view.CertifiedView;
+import dev.lockstep.replica.assembly.OfflineReplica;
+import dev.lockstep.replica.execution.ServiceCode;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.DivergenceMarks;

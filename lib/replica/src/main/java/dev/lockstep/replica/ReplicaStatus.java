@@ -56,7 +56,7 @@ public record ReplicaStatus(
     List<Condition> conditions) {
 
   /** The lag, in instances, from which a replica is not ready. */
-  static final long FAR_BEHIND = 1000;
+  public static final long FAR_BEHIND = 1000;
 
   /** Of a replica whose service is not stuck and has not diverged. */
   public ReplicaStatus(
@@ -148,7 +148,7 @@ public record ReplicaStatus(
     return takesPart() && divergedOrNull == null;
   }
 
-  ReplicaStatus with(List<Condition> more) {
+  public ReplicaStatus with(List<Condition> more) {
     return new ReplicaStatus(
         replica,
         cluster,

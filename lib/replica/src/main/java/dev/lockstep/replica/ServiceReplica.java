@@ -17,6 +17,12 @@ import dev.lockstep.network.Transports;
 import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.replica.assembly.BuilderSetup;
+import dev.lockstep.replica.assembly.ReplicaServer;
+import dev.lockstep.replica.clients.DirectQueryServer;
+import dev.lockstep.replica.execution.ReplicaHost;
+import dev.lockstep.replica.execution.ValueCheck;
+import dev.lockstep.replica.log.ReplicaStorage;
 import dev.lockstep.storage.ReplicaLog;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -51,7 +57,7 @@ public final class ServiceReplica implements AutoCloseable {
   private static final long HAND_OVER_NANOS = 1_000_000_000;
 
   private final int id;
-  final ReplicaServer parts;
+  public final ReplicaServer parts;
   private final CompletableFuture<Void> retired;
 
   private ServiceReplica(int id, ReplicaServer parts, CompletableFuture<Void> retired) {
@@ -108,31 +114,31 @@ public final class ServiceReplica implements AutoCloseable {
     return builder.another(() -> factory.apply(scratch));
   }
 
-  static Executable innermost(Executable service) {
+  public static Executable innermost(Executable service) {
     return service instanceof ServiceWrapper wrapper ? innermost(wrapper.inner()) : service;
   }
 
   /** Settings of a replica. Not thread-safe. What it has gathered is for {@link BuilderSetup}. */
   public static final class Builder {
-    final ClusterConfig cluster;
-    final ReplicaSettings settings;
-    final ReplicaCredentials credentials;
-    final Executable service;
-    final Recoverable state;
-    final ViewApprovals approvals;
-    Supplier<? extends Recoverable> another;
-    Replier replier;
-    RequestVerifier requestVerifier;
-    UnaryOperator<Actions> interceptor = UnaryOperator.identity();
-    boolean first;
-    List<CertifiedView> views = List.of();
-    KnownViews keptViews;
-    List<ReplicaHost> hosts = List.of();
-    UnaryOperator<Executable> decorator = UnaryOperator.identity();
-    InstantSource clock = InstantSource.system();
-    MeterRegistry meters;
-    String acceptedCode;
-    boolean acceptsFindings;
+    public final ClusterConfig cluster;
+    public final ReplicaSettings settings;
+    public final ReplicaCredentials credentials;
+    public final Executable service;
+    public final Recoverable state;
+    public final ViewApprovals approvals;
+    public Supplier<? extends Recoverable> another;
+    public Replier replier;
+    public RequestVerifier requestVerifier;
+    public UnaryOperator<Actions> interceptor = UnaryOperator.identity();
+    public boolean first;
+    public List<CertifiedView> views = List.of();
+    public KnownViews keptViews;
+    public List<ReplicaHost> hosts = List.of();
+    public UnaryOperator<Executable> decorator = UnaryOperator.identity();
+    public InstantSource clock = InstantSource.system();
+    public MeterRegistry meters;
+    public String acceptedCode;
+    public boolean acceptsFindings;
     Function<ServiceHost, ? extends Executable> earlierCode;
     private ReplicaDirectory directory;
 
@@ -153,7 +159,7 @@ public final class ServiceReplica implements AutoCloseable {
     }
 
     /** The service without its wrappers. */
-    Executable innermost() {
+    public Executable innermost() {
       return ServiceReplica.innermost(service);
     }
 
@@ -248,7 +254,7 @@ public final class ServiceReplica implements AutoCloseable {
     }
 
     /** Null if that code is not known, or cannot run any more. */
-    StoredValues earlierValues() {
+    public StoredValues earlierValues() {
       try {
         return earlierCode == null || hosts.isEmpty()
             ? null

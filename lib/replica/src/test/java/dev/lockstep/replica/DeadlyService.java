@@ -6,7 +6,7 @@ import dev.lockstep.api.Snapshot;
 import java.io.InputStream;
 
 /** Has no state, answers commands by themselves, and reads by an Error. */
-final class DeadlyService implements Service {
+public final class DeadlyService implements Service {
   @Override
   public byte[] executeOrdered(byte[] command, MessageContext context) {
     return command;

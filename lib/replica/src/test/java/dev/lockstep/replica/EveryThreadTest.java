@@ -12,6 +12,10 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.replica.ReplicaConfig;
+import dev.lockstep.replica.assembly.ReplicaServer;
+import dev.lockstep.replica.clients.SignatureWorker;
+import dev.lockstep.replica.execution.ServiceExecutor;
+import dev.lockstep.replica.execution.ServiceWork;
 import dev.lockstep.storage.ReplicaLog;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -42,7 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Whichever thread of a replica meets an Error, all of it stops, and says why. */
 @Timeout(60)
 @Tag("integration")
-class EveryThreadTest {
+public class EveryThreadTest {
   private static final ClusterKeys KEYS = ClusterKeys.generate(1);
 
   private static final ClusterConfig CLUSTER =
@@ -97,7 +101,7 @@ class EveryThreadTest {
         .start();
   }
 
-  static Object field(Object of, String... path) {
+  public static Object field(Object of, String... path) {
     try {
       for (String name : path) {
         Field field = of.getClass().getDeclaredField(name);

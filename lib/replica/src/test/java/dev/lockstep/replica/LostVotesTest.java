@@ -9,6 +9,7 @@ import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.replica.health.GroupStanding;
 import java.io.InputStream;
 import java.net.URI;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Delivery;
-import dev.lockstep.replica.ExecutionListener;
+import dev.lockstep.replica.execution.ExecutionListener;
 import dev.lockstep.simulator.Sighting;
 import org.jspecify.annotations.NullMarked;
 

@@ -6,7 +6,7 @@ import dev.lockstep.network.contact.Demand;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.view.QuorumSystem;
-import dev.lockstep.replica.ReplicaAssembly;
+import dev.lockstep.replica.assembly.ReplicaAssembly;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;

@@ -1,0 +1,2 @@
+/** Writes, loads and transfers checkpoints. Not API. */
+package dev.lockstep.replica.checkpoints;

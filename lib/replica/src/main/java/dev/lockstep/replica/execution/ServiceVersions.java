@@ -1,0 +1,246 @@
+package dev.lockstep.replica.execution;
+
+import dev.lockstep.api.Attesting;
+import dev.lockstep.api.Executable;
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Snapshot;
+import dev.lockstep.api.VersionedService;
+import dev.lockstep.config.ReservedParameters;
+import dev.lockstep.network.wire.ServiceRange;
+import dev.lockstep.network.wire.VersionsQuery;
+import dev.lockstep.protocol.port.Checkpoint;
+import dev.lockstep.protocol.port.StartState;
+import dev.lockstep.protocol.record.Record;
+import dev.lockstep.protocol.view.Domains;
+import dev.lockstep.protocol.view.GroupRule;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.replica.runtime.ReplicaSetup;
+import dev.lockstep.storage.CheckpointViews;
+import dev.lockstep.storage.CommandMarker;
+import dev.lockstep.storage.RunningCommand;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Migrates a service when its version switches, and stops code that lacks the version in force
+ * (RULES 49).
+ */
+@NullMarked
+public final class ServiceVersions {
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceVersions.class);
+
+  /** Takes back what a failed migration has changed. */
+  public interface Undo {
+    Snapshot snapshot();
+
+    /** Returns false if it cannot. */
+    boolean revert(Snapshot earlier);
+  }
+
+  private static final int LOOKS_AHEAD = 5;
+
+  private final VersionedService service;
+
+  /**
+   * Whether a failed migration is undone. An audit of signed results has only the corrected code,
+   * so it could not repeat the failure.
+   */
+  private final boolean mayGoOn;
+
+  private final ServiceRange range;
+  private final Consumer<String> onFatal;
+
+  /** Looks in a row at which the code was too new for the group. */
+  private int looksAhead;
+
+  /** Throws {@link IllegalArgumentException} if the service's versions make no range. */
+  public ServiceVersions(Executable executable, Consumer<String> onFatal) {
+    service = VersionedService.of(executable);
+    range = new ServiceRange(service.oldestVersion(), service.version());
+    this.onFatal = onFatal;
+    mayGoOn = !(executable instanceof Attesting) && hasMigration(service);
+    if (range.oldest() < 1 || range.oldest() > range.newest()) {
+      throw new IllegalArgumentException(
+          "the service's oldestVersion() is %d and its version() %d, but versions count upwards from 1"
+              .formatted(range.oldest(), range.newest()));
+    }
+  }
+
+  private static boolean hasMigration(VersionedService service) {
+    return Stream.of(service.getClass().getMethods())
+        .anyMatch(
+            each ->
+                each.getName().equals("onUpgrade")
+                    && each.getDeclaringClass() != VersionedService.class);
+  }
+
+  public ServiceRange range() {
+    return range;
+  }
+
+  /** The view of a checkpoint's state, or of the group's first state if there is no checkpoint. */
+  public static View viewOf(@Nullable Checkpoint checkpoint, View first) throws IOException {
+    return checkpoint == null ? first : CheckpointViews.last(checkpoint.head(), first);
+  }
+
+  /**
+   * Why this code cannot continue from what a start has found, if it cannot.
+   *
+   * @param start the versions of the checkpoint
+   * @param lastDecision of the log
+   */
+  public Optional<String> refusal(
+      ReplicaSetup given, StartState found, VersionsQuery start, long lastDecision) {
+    int first = start.inForce();
+    int newest = start.ofView();
+    for (Domains.Restored restore : given.domains().restored()) {
+      newest = Math.max(newest, restore.view() == null ? 1 : restore.view().serviceVersion());
+    }
+    for (Record each : found.records()) {
+      if (each instanceof Record.Certified certified) {
+        View view = certified.view().view();
+        // Its peers will say whether a switch that it has not reached has failed.
+        newest =
+            mayLack(view) && view.firstInstance() > lastDecision
+                ? newest
+                : Math.max(newest, view.serviceVersion());
+      }
+    }
+    newest = needed(newest, start);
+    boolean isFounder =
+        found.kind() == StartState.Kind.FRESH && given.firstView().contains(given.self());
+    if (newest > range.newest() || ((isFounder || lastDecision > 0) && newest < range.oldest())) {
+      return Optional.of(lacks(newest));
+    }
+    // Without a checkpoint it may get a later state from the others.
+    return found.checkpoint() == null || range.contains(first)
+        ? Optional.empty()
+        : Optional.of(lacks(first));
+  }
+
+  /** Nobody needs the version of a switch that has failed. */
+  private static int needed(int ofView, VersionsQuery now) {
+    return ofView == now.ofView() ? now.inForce() : ofView;
+  }
+
+  /**
+   * False where the replica may get on with a later state instead: the code has dropped this
+   * version, or it lacks one whose migration may have failed. Any thread.
+   */
+  boolean canExecute(View state, View next) {
+    return state.serviceVersion() >= range.oldest()
+        && (next.serviceVersion() == state.serviceVersion() || !mayLack(next));
+  }
+
+  /** Whether the code lacks the version of a view, which need not have come into force. */
+  public boolean mayLack(View view) {
+    return view.serviceVersion() > range.newest() && GroupRule.UNDONE_MIGRATIONS.holdsIn(view);
+  }
+
+  /**
+   * Stops the replica if the group has gone beyond this code, or has not reached it. It reads no
+   * state, which might be forged. Called once a second.
+   *
+   * @param hearsPeers whether a correct member has spoken, and so has shown its newest view
+   */
+  public void requireKnown(View newest, boolean hearsPeers) {
+    looksAhead = hearsPeers && newest.serviceVersion() < range.oldest() ? looksAhead + 1 : 0;
+    if (looksAhead > LOOKS_AHEAD
+        || (newest.serviceVersion() > range.newest() && !mayLack(newest))) {
+      stopFor(newest.serviceVersion());
+    }
+  }
+
+  /** The group needs a version that this code lacks. Any thread. */
+  public void stopFor(int version) {
+    onFatal.accept(lacks(version));
+  }
+
+  /**
+   * Prepares the state for a batch, and returns the version under which that is executed. On the
+   * executing thread.
+   *
+   * @param batch has the version of its view
+   * @param verified false for a state that may be forged, and so must not stop the replica
+   * @throws EffectCheck.Stopped if the batch must not be executed
+   */
+  public int enter(
+      VersionInForce versions,
+      MessageContext.BatchContext batch,
+      boolean verified,
+      CommandMarker marker,
+      Undo undo) {
+    VersionsQuery before = versions.get();
+    int to = batch.serviceVersion();
+    int done = before.inForce();
+    if (!range.contains(done) || !range.contains(needed(to, before))) {
+      stopIf(verified, lacks(range.contains(needed(to, before)) ? done : to));
+      done = to;
+    } else if (to == before.ofView()) {
+      return done;
+    }
+    boolean goesOn = mayGoOn && GroupRule.UNDONE_MIGRATIONS.holdsUnder(batch.rulesVersion());
+    String failure = "";
+    while (done < to && failure.isEmpty()) {
+      marker.enter(new MessageContext(batch, new UUID(0, 0), 0, 0, RunningCommand.UPGRADE), 1);
+      try (Snapshot earlier = goesOn ? undo.snapshot() : null) {
+        failure = migrate(done + 1, batch.instance());
+        marker.leave();
+        if (failure.isEmpty()) {
+          done++;
+        } else if (earlier != null && undo.revert(earlier)) {
+          LOG.warn("{}; version {} stays in force", failure, done);
+        } else {
+          stopIf(verified, failure + "; correct it");
+          done = to;
+        }
+      }
+    }
+    versions.set(batch.instance(), to, Math.min(done, to), failure);
+    return Math.min(done, to);
+  }
+
+  /** Returns why it failed, or nothing. */
+  private String migrate(int version, long instance) {
+    try {
+      service.onUpgrade(version);
+      return "";
+    } catch (Exception | AssertionError | StackOverflowError e) {
+      LOG.debug("onUpgrade({}) threw", version, e);
+      return "the service's onUpgrade(%d) fails at instance %d with %s%s"
+          .formatted(version, instance, e, origin(e));
+    }
+  }
+
+  /** The innermost frame outside the JDK. */
+  private static String origin(Throwable thrown) {
+    return Stream.of(thrown.getStackTrace())
+        .filter(frame -> frame.getModuleName() == null)
+        .findFirst()
+        .map(frame -> " at " + frame)
+        .orElse("");
+  }
+
+  private void stopIf(boolean verified, String reason) {
+    if (verified) {
+      onFatal.accept(reason);
+      throw new EffectCheck.Stopped(reason);
+    }
+  }
+
+  private String lacks(int version) {
+    return version > range.newest()
+        ? "the group has switched to version %d of the service, and this code has only %s. A switch cannot be undone: run code that has version %1$d"
+            .formatted(version, range)
+        : ("the group's history needs version %d of the service, and this code has only %s. Run code that has both until"
+                + " 'lockstep view upgrade-service DIR' is done, or make a new group with '--parameter %s=%d'")
+            .formatted(version, range, ReservedParameters.SERVICE_VERSION, range.newest());
+  }
+}

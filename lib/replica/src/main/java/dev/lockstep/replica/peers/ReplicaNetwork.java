@@ -1,0 +1,133 @@
+package dev.lockstep.replica.peers;
+
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ReplicaSettings;
+import dev.lockstep.config.RevokedClients;
+import dev.lockstep.crypto.ClusterTrust;
+import dev.lockstep.crypto.ReplicaCredentials;
+import dev.lockstep.network.ClientListener;
+import dev.lockstep.network.LinkHandler;
+import dev.lockstep.network.NetworkCounters;
+import dev.lockstep.network.NetworkLimits;
+import dev.lockstep.network.PeerLinks;
+import dev.lockstep.network.TlsIdentity;
+import dev.lockstep.network.Trust;
+import dev.lockstep.network.wire.GroupId;
+import dev.lockstep.protocol.message.ClientId;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.IntSupplier;
+
+/** Makes the connections of one replica, as the configurations want them. */
+public final class ReplicaNetwork {
+  /**
+   * Replies go to every connection of an identity, so there are few. The newest is told that there
+   * are too many: if it took the place of the oldest, that one would dial again, and so for ever.
+   */
+  private static final int CONNECTIONS_PER_CLIENT = 16;
+
+  private final ClusterConfig cluster;
+  private final ReplicaSettings settings;
+  private final EventLoopGroup strangers;
+  private final NetworkCounters counters;
+  private final IntSupplier view;
+  private final GroupId group;
+  private final TlsIdentity identityOrNull;
+  private final ClusterTrust known;
+  private final Trust trust;
+
+  /**
+   * @param strangers on which connections are accepted and authenticated
+   * @param view number of the one in force; any thread
+   */
+  public ReplicaNetwork(
+      ClusterConfig cluster,
+      ReplicaSettings settings,
+      ReplicaCredentials credentials,
+      EventLoopGroup strangers,
+      IntSupplier view,
+      NetworkCounters counters) {
+    this.cluster = cluster;
+    this.settings = settings;
+    this.strangers = strangers;
+    this.counters = counters;
+    this.view = view;
+    group = new GroupId(cluster.clusterDigest(), cluster.configurationDigest());
+    identityOrNull =
+        cluster.tls()
+            ? new TlsIdentity(credentials.tlsKey(), List.of(credentials.tlsCertificate()))
+            : null;
+    known = cluster.trust();
+    trust = trust(known, settings.revoked());
+  }
+
+  /** Whose TLS key is whose; to be told of those who join. */
+  public ClusterTrust trust() {
+    return known;
+  }
+
+  private static Trust trust(ClusterTrust of, RevokedClients revoked) {
+    return new Trust() {
+      @Override
+      public int replicaOf(byte[] subjectPublicKeyInfo) {
+        return of.replicaOf(subjectPublicKeyInfo);
+      }
+
+      @Override
+      public boolean isClient(X509Certificate[] chain) {
+        return of.isClient(chain);
+      }
+
+      @Override
+      public Instant endOf(X509Certificate client) {
+        return of.endOf(client);
+      }
+
+      @Override
+      public boolean isRevoked(ClientId client) {
+        return revoked.contains(client) || of.isRevoked(client);
+      }
+    };
+  }
+
+  PeerLinks peers(EventLoop loop, LinkHandler handler) {
+    return new PeerLinks(
+        loop,
+        strangers,
+        new PeerLinks.Config(
+            settings.id(),
+            group,
+            view,
+            settings.bind(),
+            cluster.member(settings.id()).peerPort(),
+            List.of(),
+            identityOrNull,
+            trust,
+            NetworkLimits.forPeers(),
+            cluster.domains().now()),
+        handler,
+        counters);
+  }
+
+  public ClientListener clients(EventLoopGroup loops, ClientListener.Handler handler) {
+    return new ClientListener(
+        loops,
+        strangers,
+        new ClientListener.Config(
+            settings.id(),
+            group,
+            view,
+            settings.bind(),
+            cluster.member(settings.id()).clientPort(),
+            identityOrNull,
+            trust,
+            NetworkLimits.forClients(cluster.limits())
+                .withinHeap(Runtime.getRuntime().maxMemory())
+                .withConnectionsPerClient(CONNECTIONS_PER_CLIENT)),
+        handler,
+        counters);
+  }
+}

@@ -1,0 +1,2 @@
+/** The connections to other replicas, and what arrives on them. Not API. */
+package dev.lockstep.replica.peers;

@@ -1,0 +1,2 @@
+/** The threads, settings and counters that all parts of a replica use. Not API. */
+package dev.lockstep.replica.runtime;
