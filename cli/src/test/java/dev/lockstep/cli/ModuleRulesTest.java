@@ -229,6 +229,14 @@ class ModuleRulesTest {
   }
 
   @Test
+  void whatAnApplicationImplementsDoesNotLeadBackToIt() {
+    assertThat(CLASSES.get(Application.class).getTransitiveDependenciesFromSelf())
+        .extracting(use -> use.getTargetClass().getSimpleName())
+        .contains("GroupExtension")
+        .doesNotContain("Application", "Applications");
+  }
+
+  @Test
   void theSubpackagesOfTheKitDoNotKnowMain() throws IOException {
     for (Path folder : folders(KIT)) {
       for (Path file : list(folder)) {

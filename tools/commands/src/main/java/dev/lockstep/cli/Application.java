@@ -19,15 +19,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public interface Application {
-  /** The core commands that an application may refuse. */
-  enum CoreCommand {
-    UP,
-    DOWN,
-    ROLL,
-    REPLICA,
-    /** {@code kv} and {@code map}. */
-    CLIENT
-  }
 
   /** The name of the subcommand, such as {@code sql}. Must not load the command's classes. */
   String name();

@@ -35,7 +35,7 @@ public final class Applications {
   }
 
   /** Lets the application of a folder, if any, refuse a core command. */
-  public static void checkUse(Application.CoreCommand command, Path folder) throws IOException {
+  public static void checkUse(CoreCommand command, Path folder) throws IOException {
     Optional<GroupExtension> marked = markedIn(folder);
     marked.orElseGet(() -> byParameters(folder)).checkCommand(command, folder);
   }

@@ -43,7 +43,7 @@ public interface GroupExtension {
    *
    * @throws IOException to refuse, with a message that names what to do instead
    */
-  default void checkCommand(Application.CoreCommand command, Path folder) throws IOException {}
+  default void checkCommand(CoreCommand command, Path folder) throws IOException {}
 
   /** Throws if {@code view add} and {@code view replace} cannot make and start a replica. */
   default void checkJoin() throws IOException {}

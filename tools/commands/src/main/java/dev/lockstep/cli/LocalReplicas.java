@@ -44,7 +44,7 @@ public final class LocalReplicas {
 
   /** All of a service that there are to end: also those that have left the group and still run. */
   static List<LocalReplica> toEnd(ClusterDirectory cluster) throws IOException {
-    Applications.checkUse(Application.CoreCommand.DOWN, cluster.path());
+    Applications.checkUse(CoreCommand.DOWN, cluster.path());
     List<LocalReplica> replicas = new ArrayList<>(of(cluster));
     List<Integer> found = replicas.stream().map(LocalReplica::id).toList();
     for (ClusterConfig.Member member : cluster.cluster().everybody().toList()) {

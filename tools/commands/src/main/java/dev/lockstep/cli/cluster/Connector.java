@@ -4,6 +4,7 @@ import dev.lockstep.api.Invoker;
 import dev.lockstep.cli.Application;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.ClientFolders;
+import dev.lockstep.cli.CoreCommand;
 import dev.lockstep.cli.RoutingClient;
 import dev.lockstep.client.ServiceProxy;
 import java.io.IOException;
@@ -38,7 +39,7 @@ public interface Connector {
         return of(routing, routing.closer());
       }
     }
-    Applications.checkUse(Application.CoreCommand.CLIENT, directory);
+    Applications.checkUse(CoreCommand.CLIENT, directory);
     ServiceProxy proxy = ClientFolders.connect(ClientFolders.open(directory), patience);
     return of(proxy, proxy::close);
   }

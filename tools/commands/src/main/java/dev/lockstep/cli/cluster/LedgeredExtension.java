@@ -2,7 +2,7 @@ package dev.lockstep.cli.cluster;
 
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.ServiceHost;
-import dev.lockstep.cli.Application;
+import dev.lockstep.cli.CoreCommand;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.ManagerCommand;
 import dev.lockstep.cli.backup.BackupState;
@@ -81,7 +81,7 @@ public record LedgeredExtension(GroupExtension ledger, GroupExtension inner)
   }
 
   @Override
-  public void checkCommand(Application.CoreCommand command, Path folder) throws IOException {
+  public void checkCommand(CoreCommand command, Path folder) throws IOException {
     inner.checkCommand(command, folder);
   }
 

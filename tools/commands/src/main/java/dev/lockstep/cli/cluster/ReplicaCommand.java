@@ -2,8 +2,8 @@ package dev.lockstep.cli.cluster;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import dev.lockstep.cli.Application;
 import dev.lockstep.cli.Applications;
+import dev.lockstep.cli.CoreCommand;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.Shutdown;
 import dev.lockstep.cli.health.SystemdReadiness;
@@ -81,7 +81,7 @@ public final class ReplicaCommand implements Callable<Integer> {
       return RETIRED;
     }
     ReplicaDirectory opened = found.isRetired() ? found : ReplicaDirectory.open(directory);
-    Applications.checkUse(Application.CoreCommand.REPLICA, directory);
+    Applications.checkUse(CoreCommand.REPLICA, directory);
     if (printConfig) {
       PrintWriter out = spec.commandLine().getOut();
       out.print(opened.effective());

@@ -1,46 +1,15 @@
 package dev.lockstep.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.lockstep.cli.Application;
 import dev.lockstep.cli.Applications;
-import dev.lockstep.cli.BackgroundProcesses;
-import dev.lockstep.cli.CommandFailure;
-import dev.lockstep.cli.LocalReplica;
-import dev.lockstep.cli.LocalReplicas;
-import dev.lockstep.cli.health.AdminEndpoints;
+import dev.lockstep.cli.CoreCommand;
 import dev.lockstep.cli.health.GroupFolder;
-import dev.lockstep.cli.health.RemoteReplicas;
-import dev.lockstep.cli.health.RestartWaits;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.config.ClusterDirectory;
-import dev.lockstep.config.Contact;
-import dev.lockstep.config.Hosts;
-import dev.lockstep.config.ReplicaDirectory;
-import dev.lockstep.config.ServiceRecord;
-import dev.lockstep.config.StopCheck;
 import dev.lockstep.launch.AdminClient;
-import dev.lockstep.launch.GroupSurvey;
-import dev.lockstep.launch.LocalProcesses;
-import dev.lockstep.launch.ProcessSpec;
-import dev.lockstep.launch.Quorum;
-import dev.lockstep.launch.ReplicaProcesses;
-import dev.lockstep.protocol.view.View;
-import dev.lockstep.storage.RunningCommand;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -66,10 +35,6 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     versionProvider = BuildVersion.class)
 public final class RollCommand implements Callable<Integer> {
-  static final int SETTLE_SECONDS = 15;
-  static final String REFUSAL = "is not restarted";
-
-  private static final Duration KILL_STUCK_AFTER = Duration.ofSeconds(10);
 
   @Parameters(
       index = "0",
@@ -116,15 +81,6 @@ public final class RollCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  /** The roll may be meant to bring these a fix. One that diverges during the roll stops it. */
-  private final Set<Integer> diverged = new HashSet<>();
-
-  /** Empty if the application has nodes of its own. */
-  private final Map<Integer, ChosenService> chosen = new HashMap<>();
-
-  private Optional<NodeProcesses> nodes = Optional.empty();
-  private RestartWaits waits;
-
   /** Made by picocli. */
   RollCommand() {}
 
@@ -134,9 +90,9 @@ public final class RollCommand implements Callable<Integer> {
     ClusterDirectory directory = folder.directory();
     boolean isRemote = folder.replicas().isEmpty();
     checkOptions(isRemote);
-    Applications.checkUse(Application.CoreCommand.ROLL, directory.path());
+    Applications.checkUse(CoreCommand.ROLL, directory.path());
     AdminClient.refuseCopy(directory);
-    nodes = Applications.extensionOf(directory).nodes();
+    Optional<NodeProcesses> nodes = Applications.extensionOf(directory).nodes();
     if (nodes.isPresent()) {
       ServiceOptions.refuseAll(spec);
       if (!isRemote) {
@@ -147,29 +103,13 @@ public final class RollCommand implements Callable<Integer> {
               .getParseResult()
               .matchedOptionValue("--timeout", nodes.get().startSeconds());
     }
+    RollProcedure roll =
+        new RollProcedure(
+            nodes, service, trial, restart, pause, timeout, spec.commandLine().getOut());
     if (isRemote) {
-      rollGroup(folder);
-      return 0;
-    }
-    List<LocalReplica> replicas = running(directory);
-    waits =
-        new RestartWaits(
-            new AdminEndpoints(directory, folder.replicas()), spec.commandLine().getOut());
-    if (restart != null) {
-      rollSupervised(
-          directory,
-          directory.view(),
-          replicas.stream().map(LocalReplica::id).toList(),
-          new RecordedDeployment(replicas, chosen));
-      return 0;
-    }
-    LocalProcesses processes = BackgroundProcesses.printingTo(spec.commandLine().getOut());
-    replicas.removeAll(restartStuck(replicas, directory, processes));
-    if (!replicas.isEmpty()) {
-      restartInTurn(replicas, processes);
-    }
-    if (nodes.isPresent()) {
-      restartCompanions(nodes.get().companions(directory.path()), processes);
+      roll.rollGroup(folder, backup);
+    } else {
+      roll.rollLocal(folder);
     }
     return 0;
   }
@@ -190,257 +130,5 @@ public final class RollCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "No replica is here, so new code needs a --backup to be tried on");
     }
-  }
-
-  private void rollGroup(GroupFolder folder) throws IOException, InterruptedException {
-    PrintWriter out = spec.commandLine().getOut();
-    SupervisedRoll.Deployment deployment =
-        backup == null
-            ? new ForeignDeployment(Optional.empty(), trial.skips())
-            : ForeignDeployment.tryOn(backup, folder.directory().cluster(), service, trial, out);
-    try (RemoteReplicas group = folder.connect()) {
-      GroupSurvey survey = group.survey();
-      if (survey.statuses().isEmpty()) {
-        throw new CommandFailure("no replica answers on its client port. See 'lockstep status'");
-      }
-      survey.everybody().stream()
-          .filter(id -> !survey.statuses().containsKey(id))
-          .forEach(id -> say("replica %d: does not answer and is skipped", id));
-      waits = new RestartWaits(group, out);
-      rollSupervised(
-          folder.directory(), survey.view(), List.copyOf(survey.statuses().keySet()), deployment);
-    }
-  }
-
-  private void rollSupervised(
-      ClusterDirectory directory,
-      View view,
-      List<Integer> ids,
-      SupervisedRoll.Deployment deployment)
-      throws IOException, InterruptedException {
-    Map<Integer, String> hosts = new TreeMap<>();
-    for (int id : ids) {
-      View.Member member = view.anyOrNull(id);
-      try {
-        // The command must not take a host for an option.
-        hosts.put(
-            id,
-            Hosts.parse(
-                (member == null
-                        ? directory.cluster().member(id)
-                        : Contact.of(member, directory.cluster()))
-                    .host()));
-      } catch (IllegalArgumentException e) {
-        throw new IOException("replica " + id + ": " + e.getMessage(), e);
-      }
-    }
-    Map<Integer, ProcessSpec> known = new HashMap<>();
-    for (LocalReplica replica : LocalReplicas.ifAny(directory)) {
-      nodes.ifPresent(own -> known.put(replica.id(), own.of(replica.directory())));
-    }
-    new SupervisedRoll(restart, hosts, waits, deployment, timeout)
-        .run(
-            (id, stoppedAt) -> {
-              if (known.containsKey(id)) {
-                awaitClients(known.get(id), stoppedAt);
-              } else {
-                awaitClients("replica " + id, Duration.ZERO);
-              }
-            });
-  }
-
-  private void restartCompanions(List<ProcessSpec> all, LocalProcesses processes)
-      throws IOException, InterruptedException {
-    Duration patience = Duration.ofSeconds(timeout);
-    for (ProcessSpec each : all) {
-      if (BackgroundProcesses.find(each).isPresent()) {
-        long stoppedAt = System.nanoTime();
-        if (!processes.stop(each, patience) || !processes.up(List.of(each), patience)) {
-          throw new CommandFailure(each.name() + " did not restart; the others were left alone");
-        }
-        awaitClients(each, stoppedAt);
-      }
-    }
-  }
-
-  /** Also after the last process: the roll of another machine may follow at once. */
-  private void awaitClients(ProcessSpec process, long stoppedAt) throws InterruptedException {
-    Duration away = Duration.ofNanos(System.nanoTime() - stoppedAt);
-    awaitClients(
-        process.name(), nodes.map(each -> each.pauseAfter(process, away)).orElse(Duration.ZERO));
-  }
-
-  private void awaitClients(String name, Duration ofApplication) throws InterruptedException {
-    Duration longer = Collections.max(List.of(ofApplication, Duration.ofSeconds(pause)));
-    if (!longer.isZero()) {
-      say("%s: waits %d s for its clients to connect again", name, longer.toSeconds());
-      Thread.sleep(longer.toMillis());
-    }
-  }
-
-  private ProcessSpec process(LocalReplica replica, boolean mustBeHealthy) {
-    return nodes.isPresent()
-        ? nodes.get().of(replica.directory())
-        : ReplicaProcesses.spec(
-            replica.directory(),
-            chosen.get(replica.id()).command(replica.directory()),
-            mustBeHealthy);
-  }
-
-  private List<LocalReplica> running(ClusterDirectory directory)
-      throws IOException, InterruptedException {
-    List<LocalReplica> replicas = new ArrayList<>();
-    // All mistakes are found before anything is stopped.
-    for (LocalReplica replica : LocalReplicas.of(directory)) {
-      if (replica.isRetired()) {
-        say("replica %d: has left the group", replica.id());
-      } else if (replica.process().isPresent() || (restart != null && replica.isInUse())) {
-        ReplicaDirectory.open(replica.folder()); // checks its keys
-        if (nodes.isEmpty()) {
-          chosen.put(replica.id(), service.choose(replica));
-          chosen.get(replica.id()).requireLoadable();
-        }
-        replicas.add(replica);
-        if (replica.divergence().isFound()) {
-          diverged.add(replica.id());
-        }
-      } else if (replica.isInUse()) {
-        throw new CommandFailure(
-            "replica "
-                + replica.id()
-                + " was not started by 'lockstep up': give --restart with the command that has its supervisor restart it");
-      } else {
-        say(
-            "replica %d: does not run and is skipped%s",
-            replica.id(), restart == null ? "; 'lockstep up' starts it" : "");
-      }
-    }
-    if (replicas.isEmpty()) {
-      throw new CommandFailure(
-          "no replica is running here; use "
-              + (restart == null ? "'lockstep up'" : "its supervisor"));
-    }
-    if (nodes.isEmpty()) {
-      trial.require(replicas, replica -> chosen.get(replica.id()), spec.commandLine().getOut());
-    }
-    return replicas;
-  }
-
-  private void restartInTurn(List<LocalReplica> replicas, LocalProcesses processes)
-      throws IOException, InterruptedException {
-    for (LocalReplica replica : replicas) {
-      // Nothing is half done yet, so a refusal can come early.
-      waits.awaitMayStop(replica.id(), Math.min(timeout, SETTLE_SECONDS), REFUSAL);
-    }
-    // Who leads goes last: the next one then leads for good.
-    JsonNode status = replicas.get(0).ask().statusOrNull();
-    int leader = status == null ? -1 : status.path("leader").asInt();
-    replicas.sort(Comparator.comparing(replica -> replica.id() == leader));
-
-    for (LocalReplica replica : replicas) {
-      StopCheck before = waits.awaitMayStop(replica.id(), timeout, REFUSAL);
-      if (before.isEssential()) {
-        say("replica %d: every quorum needs it, so clients wait while it restarts", replica.id());
-      }
-      ProcessSpec process = process(replica, true);
-      String code = fingerprint(replica);
-      Optional<ServiceRecord> earlier =
-          replica
-              .service()
-              .filter(each -> nodes.isEmpty() && !each.equals(chosen.get(replica.id()).named()));
-      long stoppedAt = System.nanoTime();
-      if (!processes.stop(process, Duration.ofSeconds(timeout))) {
-        throw new CommandFailure("replica " + replica.id() + " does not stop");
-      }
-      if (!processes.up(List.of(process), Duration.ofSeconds(timeout))) {
-        boolean isBack = earlier.isPresent() && startAgain(replica, earlier.get(), processes);
-        requireNoNewDivergence(replicas);
-        throw new CommandFailure(
-            "replica "
-                + replica.id()
-                + (isBack
-                    ? " does not start with the new code, and runs its earlier code again"
-                    : " did not become ready again")
-                + "; the others were left alone");
-      }
-      awaitClients(process, stoppedAt);
-      if (!waits.hasCaughtUp(before, timeout)) {
-        throw new CommandFailure(
-            ("replica %d restarted, but after %d s without progress it still lags or is not connected to all of"
-                    + " replicas %s; see its replica.log. The others were left alone")
-                .formatted(replica.id(), timeout, before.available()));
-      }
-      waits.outwaitLease(replica.id());
-      if (!before.available().isEmpty() && !fingerprint(replica).equals(code)) {
-        Thread.sleep(RepairCommand.COMPARISON.toMillis());
-      }
-      requireNoNewDivergence(replicas);
-    }
-  }
-
-  private static String fingerprint(LocalReplica replica) throws IOException {
-    JsonNode status = replica.ask().statusOrNull();
-    return status == null ? "" : status.path("code").path("fingerprint").asText();
-  }
-
-  /** The group may need it, if a replica that already has the new code has diverged. */
-  private boolean startAgain(LocalReplica replica, ServiceRecord earlier, LocalProcesses processes)
-      throws IOException, InterruptedException {
-    ReplicaProcesses.Command command =
-        new ChosenService(earlier, false).command(replica.directory());
-    return replica.process().isEmpty()
-        && processes.up(
-            List.of(ReplicaProcesses.of(replica.directory(), command)),
-            Duration.ofSeconds(timeout));
-  }
-
-  private void requireNoNewDivergence(List<LocalReplica> replicas)
-      throws IOException, InterruptedException {
-    for (LocalReplica replica : replicas) {
-      if (!diverged.contains(replica.id()) && replica.divergence().isFound()) {
-        // Replies that differ by design show on the others a moment later, and are then no fault.
-        Thread.sleep(RepairCommand.COMPARISON.toMillis());
-        Optional<String> fault = replica.ask().divergence();
-        if (fault.isPresent()) {
-          throw new CommandFailure(
-              "the roll stops, because replica " + replica.id() + " has diverged: " + fault.get());
-        }
-        diverged.add(replica.id());
-        say(
-            "replica %d: WARNING: its replies differ from those of the others. See 'lockstep status'",
-            replica.id());
-      }
-    }
-  }
-
-  /**
-   * A stuck replica answers no client, so stopping it needs no redundancy. Returns those that were
-   * stuck.
-   */
-  private List<LocalReplica> restartStuck(
-      List<LocalReplica> replicas, ClusterDirectory directory, LocalProcesses processes)
-      throws IOException, InterruptedException {
-    List<LocalReplica> stuck = new ArrayList<>();
-    for (LocalReplica replica : replicas) {
-      Optional<RunningCommand> command = replica.unfinished();
-      if (command.isPresent()) {
-        say("replica %d: %s in %s", replica.id(), RunningCommand.STUCK, command.get().describe());
-        stuck.add(replica);
-      }
-    }
-    // Replicas on other machines may stay stuck until their turn.
-    boolean isQuorum =
-        Quorum.isFormed(directory.view(), replicas.stream().map(LocalReplica::id).toList());
-    List<ProcessSpec> all = stuck.stream().map(replica -> process(replica, isQuorum)).toList();
-    if (!processes.down(all, KILL_STUCK_AFTER) || !processes.up(all, Duration.ofSeconds(timeout))) {
-      throw new CommandFailure(
-          "the stuck replicas did not become ready. They execute an ordered command or read again at each start, so the code needs a fix. See 'lockstep status'");
-    }
-    return stuck;
-  }
-
-  private void say(String format, Object... values) {
-    spec.commandLine().getOut().println(String.format(format, values));
-    spec.commandLine().getOut().flush();
   }
 }

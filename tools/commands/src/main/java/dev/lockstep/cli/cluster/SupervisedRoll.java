@@ -84,12 +84,13 @@ final class SupervisedRoll {
     ids.removeAll(stuck);
     for (int id : ids) {
       // Nothing is half done yet, so a refusal can come early.
-      waits.awaitMayStop(id, Math.min(timeout, RollCommand.SETTLE_SECONDS), RollCommand.REFUSAL);
+      waits.awaitMayStop(
+          id, Math.min(timeout, RollProcedure.SETTLE_SECONDS), RollProcedure.REFUSAL);
     }
     int leader = ids.isEmpty() ? -1 : waits.status(ids.get(0)).path("leader").asInt(-1);
     ids.sort(Comparator.comparing(id -> id == leader));
     for (int id : ids) {
-      StopCheck before = waits.awaitMayStop(id, timeout, RollCommand.REFUSAL);
+      StopCheck before = waits.awaitMayStop(id, timeout, RollProcedure.REFUSAL);
       if (before.isEssential()) {
         waits.say(id, "every quorum needs it, so clients wait while it restarts");
       }

@@ -1,8 +1,8 @@
 package dev.lockstep.cli.cluster;
 
-import dev.lockstep.cli.Application;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.BackgroundProcesses;
+import dev.lockstep.cli.CoreCommand;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.LocalReplicas;
 import dev.lockstep.cli.WanOptions;
@@ -65,7 +65,7 @@ public final class UpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Applications.checkUse(Application.CoreCommand.UP, folder.open().path());
+    Applications.checkUse(CoreCommand.UP, folder.open().path());
     Optional<NodeProcesses> nodes = Applications.extensionOf(folder.open()).nodes();
     return nodes.isPresent() ? start(nodes.get()) : startReplicas();
   }

@@ -3,6 +3,7 @@ package dev.lockstep.cli.etcd;
 import dev.lockstep.apps.etcd.store.EtcdService;
 import dev.lockstep.apps.etcd.store.StoreParameters;
 import dev.lockstep.cli.Application;
+import dev.lockstep.cli.CoreCommand;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.ManagerCommand;
 import dev.lockstep.launch.ProcessSpec;

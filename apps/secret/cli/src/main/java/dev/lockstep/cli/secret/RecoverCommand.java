@@ -8,6 +8,7 @@ import dev.lockstep.apps.secret.SecretException;
 import dev.lockstep.apps.secret.SecretService;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.backup.BackupState;
+import dev.lockstep.cli.backup.ReplayedBackup;
 import dev.lockstep.cli.input.InputText;
 import dev.lockstep.crypto.ReplicaCredentials;
 import java.io.IOException;
@@ -93,7 +94,7 @@ final class RecoverCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     checkOptions();
     ValueCommands.requireNew(file);
-    BackupState state = BackupState.open(backup, until);
+    BackupState state = ReplayedBackup.open(backup, until);
     if (!state.cluster().parameters().containsKey(SecretApplication.MARK)) {
       throw new IOException(backup + " is no backup of a group for secrets");
     }

@@ -1,7 +1,7 @@
 package dev.lockstep.cli.sql;
 
-import dev.lockstep.cli.Application;
 import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.cli.CoreCommand;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.cluster.NodeProcesses;
 import dev.lockstep.cli.upgrade.ApplicationUpgrade;
@@ -30,8 +30,8 @@ final class SqlGroup implements GroupExtension, NodeProcesses {
   }
 
   @Override
-  public void checkCommand(Application.CoreCommand command, Path folder) {
-    if (command == Application.CoreCommand.CLIENT) {
+  public void checkCommand(CoreCommand command, Path folder) {
+    if (command == CoreCommand.CLIENT) {
       throw new CommandFailure(
           folder + " belongs to a cluster of SQL databases; use 'lockstep sql shell DIR'");
     }
