@@ -45,19 +45,12 @@ class DocumentedApiTest {
           // For the tests of this repository.
           "testsupport.Await",
           "testsupport.Sizes",
-          // Named in the notes on upgrading, as deprecated or moved.
-          "benchmarks.Axis",
-          "benchmarks.LinePlot",
-          "benchmarks.Usage",
-          "cli.PidFile",
-          "cli.ProcessLog",
-          "cli.Startup",
-          "launch.PidFile",
-          "launch.ProcessLog",
-          "report.Axis",
-          "report.BarChart",
-          "report.LinePlot",
-          "sql.bench.BarChart",
+          // The tables of versions, to read.
+          "api.ExecutionRule",
+          "apps.contract.wasm.Rules",
+          "apps.etcd.store.EtcdRule",
+          "apps.secret.SecretRule",
+          "protocol.view.GroupRule",
           // The page means something else of the same name.
           "apps.etcd.store.EventReader",
           "fabric.RefusedException",

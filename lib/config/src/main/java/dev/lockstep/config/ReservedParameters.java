@@ -71,8 +71,8 @@ public final class ReservedParameters {
   }
 
   /**
-   * The cluster as a release with this version of the rules would have founded it. For a program
-   * that puts the configuration of an existing group together again.
+   * The cluster as a release with this version of the rules would have founded it. For tests of an
+   * upgrade.
    */
   public static ClusterConfig foundedUnder(ClusterConfig cluster, int rulesVersion) {
     SortedMap<String, String> parameters = new TreeMap<>(cluster.parameters());

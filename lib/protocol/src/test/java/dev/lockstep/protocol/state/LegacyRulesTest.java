@@ -9,6 +9,8 @@ import static dev.lockstep.protocol.state.Script.verdicts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.rules.DeliveryRule;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.view.Views;
 import org.junit.jupiter.api.Test;
 
 /** A log of release 7ce7ce7 keeps its meaning where the delivery rules have changed since. */
@@ -21,6 +23,18 @@ class LegacyRulesTest {
     }
     assertThat(verdicts(script.batch(script.open(ALICE, 50), script.open(ALICE, 51))))
         .containsExactly(Verdict.OPENED, Verdict.REFUSED);
+  }
+
+  @Test
+  void theNewestRulesReserveTheLastSessions() {
+    Script script = new Script(limits(4, 40, 40, 1000), DeliveryRule.LEGACY);
+    View before = Views.byzantine(4, 1, 1).withRulesVersion(4);
+    script.sessions.time().follow(at -> at <= 39 ? before : before.withRulesVersion(5));
+    for (int i = 0; i < 39; i++) {
+      script.session(ALICE, i);
+    }
+    assertThat(verdicts(script.batch(script.open(ALICE, 50), script.open(Script.BOB, 51))))
+        .containsExactly(Verdict.REFUSED, Verdict.OPENED);
   }
 
   @Test

@@ -108,13 +108,13 @@ public final class LogCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    // Releases up to 0.4 take the folder first.
-    boolean isOldOrder =
+    // As with other commands, the folder may come first.
+    boolean isFolderFirst =
         action(second).isPresent()
             && (action(first).isEmpty() || Files.isDirectory(Path.of(first)));
-    folder = Path.of(isOldOrder ? first : second);
+    folder = Path.of(isFolderFirst ? first : second);
     action =
-        action(isOldOrder ? second : first)
+        action(isFolderFirst ? second : first)
             .orElseThrow(
                 () -> new ParameterException(spec.commandLine(), "say list, show, verify or drop"));
     out = spec.commandLine().getOut();

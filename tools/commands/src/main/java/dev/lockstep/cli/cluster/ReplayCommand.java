@@ -62,7 +62,7 @@ public final class ReplayCommand implements Callable<Integer> {
       names = "--earlier-classpath",
       paramLabel = "PATH",
       description =
-          "The code that made the history. It runs first where digests are missing, as in data of release 0.4 (default: the recorded class path, if --classpath is another one).")
+          "The code that made the history. It runs first where digests are missing (default: the recorded class path, if --classpath is another one).")
   private @Nullable String earlierClasspath;
 
   @Option(
