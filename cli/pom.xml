@@ -19,6 +19,23 @@
     <lockstep.testForks>2</lockstep.testForks>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- Of gRPC, only StatusProto needs Google's API messages, and no application calls it. -->
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-protobuf</artifactId>
+        <version>${grpc.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.api.grpc</groupId>
+            <artifactId>proto-google-common-protos</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>dev.lockstep</groupId>
@@ -133,7 +150,23 @@
                     <exclude>*-ppc64le.so</exclude>
                     <exclude>*-riscv64.so</exclude>
                     <exclude>*-s390x.so</exclude>
-                    <exclude>*.dll</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>net.java.dev.jna:jna</artifact>
+                  <includes>
+                    <include>META-INF/**</include>
+                    <include>**/*.class</include>
+                    <include>com/sun/jna/darwin-*/*</include>
+                    <include>com/sun/jna/linux-aarch64/*</include>
+                    <include>com/sun/jna/linux-x86-64/*</include>
+                  </includes>
+                </filter>
+                <!-- Metrics are served as text. The binary format has a copy of Protocol Buffers. -->
+                <filter>
+                  <artifact>io.prometheus:prometheus-metrics-exposition-formats</artifact>
+                  <excludes>
+                    <exclude>**</exclude>
                   </excludes>
                 </filter>
                 <!-- Each module has this one. It is added once, below. -->
@@ -152,6 +185,7 @@
                     <exclude>META-INF/*.SF</exclude>
                     <exclude>META-INF/*.DSA</exclude>
                     <exclude>META-INF/*.RSA</exclude>
+                    <exclude>**/*.dll</exclude>
                   </excludes>
                 </filter>
               </filters>

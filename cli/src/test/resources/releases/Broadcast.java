@@ -1,6 +1,7 @@
+import io.grpc.ChannelCredentials;
+import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.StreamObserver;
 import java.io.File;
 import java.nio.file.Files;
@@ -16,10 +17,9 @@ import org.hyperledger.fabric.protos.orderer.BroadcastResponse;
 /** Sends envelopes to a Fabric frontend. Arguments: its address, its authority, and the files. */
 public final class Broadcast {
   public static void main(String[] args) throws Exception {
-    ManagedChannel frontend =
-        NettyChannelBuilder.forTarget(args[0])
-            .sslContext(GrpcSslContexts.forClient().trustManager(new File(args[1])).build())
-            .build();
+    ChannelCredentials tls =
+        TlsChannelCredentials.newBuilder().trustManager(new File(args[1])).build();
+    ManagedChannel frontend = Grpc.newChannelBuilder(args[0], tls).build();
     for (String file : List.of(args).subList(2, args.length)) {
       CompletableFuture<BroadcastResponse> answer = new CompletableFuture<>();
       AtomicBroadcastGrpc.newStub(frontend)

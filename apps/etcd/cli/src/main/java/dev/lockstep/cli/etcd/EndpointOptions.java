@@ -4,7 +4,7 @@ import dev.lockstep.apps.etcd.gateway.TlsFiles;
 import dev.lockstep.cli.CommandFailure;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

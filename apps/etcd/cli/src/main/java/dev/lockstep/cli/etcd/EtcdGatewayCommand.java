@@ -34,8 +34,7 @@ final class EtcdGatewayCommand implements Callable<Integer> {
   static final String READY = "ready at ";
 
   /** It logs a stack trace for each call that ends with unsent data. */
-  private static final Logger GRPC_STREAMS =
-      Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
+  private static final Logger GRPC_STREAMS = Logger.getLogger("io.grpc.netty.NettyServerHandler");
 
   @Mixin private StoreArgument store;
   @Mixin private GatewayOptions options;

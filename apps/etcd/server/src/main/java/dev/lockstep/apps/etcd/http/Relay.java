@@ -1,12 +1,12 @@
 package dev.lockstep.apps.etcd.http;
 
-import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
-import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
-import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,8 +14,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies bytes between a client and the HTTP server, as fast as the slower side reads. gRPC has a
- * Netty of its own, so its connections cannot be handed over. Both channels share one event loop.
+ * Copies bytes between a client and the HTTP server, as fast as the slower side reads. Vert.x
+ * serves only connections that it has accepted itself. Both channels share one event loop.
  */
 @NullMarked
 final class Relay extends ChannelInboundHandlerAdapter {
