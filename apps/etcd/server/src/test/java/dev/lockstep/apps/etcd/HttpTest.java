@@ -44,10 +44,10 @@ class HttpTest {
           .contains("\"created\":true");
       http.post("/v3/kv/put", "{'key':'dw==','value':'/+8=','unknown':[1],'lease':null}");
       assertThat(lines.readLine()).contains("\"version\":\"1\",\"value\":\"/+8=\"}}]}}");
-      assertThat(http.get("/metrics").body()).contains("etcd_debugging_mvcc_watcher_total 1\n");
+      assertThat(http.get("/metrics").body()).contains("etcd_debugging_mvcc_watcher_total 1.0\n");
     }
     Await.until(
-        "the end of the watch", () -> http.get("/metrics").body().contains("watcher_total 0\n"));
+        "the end of the watch", () -> http.get("/metrics").body().contains("watcher_total 0.0\n"));
   }
 
   @Test
@@ -77,7 +77,7 @@ class HttpTest {
     String metrics = http.get("/metrics").body();
     assertThat(metrics)
         .contains(
-            "lockstep_etcd_full 1\n", "{grpc_code=\"ResourceExhausted\",grpc_method=\"Put\",");
+            "lockstep_etcd_full 1.0\n", "{grpc_code=\"ResourceExhausted\",grpc_method=\"Put\",");
     String manual = Files.readString(Path.of("../../../docs/reference/metrics.md"));
     assertThat(metrics.lines().filter(line -> line.startsWith("# TYPE")))
         .allMatch(line -> manual.contains("`" + line.split(" ")[2] + "`"));

@@ -148,7 +148,7 @@ class QuietWatchersTest {
       }
       Await.until(
           "the end of the second",
-          () -> new Json(etcd.port).get("/metrics").body().contains("lockstep_etcd_streams 1\n"));
+          () -> new Json(etcd.port).get("/metrics").body().contains("lockstep_etcd_streams 1.0\n"));
       assertThat(etcd.keepAlive(7).getId()).isEqualTo(7);
     }
   }
@@ -168,7 +168,7 @@ class QuietWatchersTest {
     Await.until(
         "the drops",
         () ->
-            Pattern.compile("lockstep_etcd_streams [0-4]\n")
+            Pattern.compile("lockstep_etcd_streams [0-4]\\.0\n")
                 .matcher(new Json(etcd.port).get("/metrics").body())
                 .find());
   }

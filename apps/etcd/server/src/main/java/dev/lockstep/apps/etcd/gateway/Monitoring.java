@@ -2,7 +2,6 @@ package dev.lockstep.apps.etcd.gateway;
 
 import dev.lockstep.apps.etcd.http.Probes;
 import dev.lockstep.apps.etcd.proto.Reply;
-import dev.lockstep.apps.etcd.proto.StoreStatus;
 import io.grpc.ForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -10,15 +9,16 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.config.NamingConvention;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -26,18 +26,33 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Monitoring implements Probes, ServerInterceptor {
   private static final long HEALTH_SECONDS = 3;
-  private static final String HANDLED = "grpc_server_handled_total";
-  private static final List<Status.Code> CODES = List.of(Status.Code.values());
 
   private final StoreClient store;
-  private final WatchHub hub;
-  private final StreamLimits streams;
-  private final Map<MethodDescriptor<?, ?>, AtomicLongArray> handled = new ConcurrentHashMap<>();
+  private final PrometheusMeterRegistry meters =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
+  /** The store's figures are those of the last heartbeat, so they are there without a quorum. */
   Monitoring(StoreClient store, WatchHub hub, StreamLimits streams) {
     this.store = store;
-    this.hub = hub;
-    this.streams = streams;
+    // The usual convention would cut "_total" off the names of etcd's gauges.
+    meters.config().namingConvention(NamingConvention.identity);
+    gauge("etcd_server_has_leader", () -> store.isSilent() || store.revision() == 0 ? 0 : 1);
+    gauge("etcd_server_quota_backend_bytes", () -> store.lastStatus().getQuotaBytes());
+    gauge("etcd_mvcc_db_total_size_in_bytes", () -> store.lastStatus().getUsedBytes());
+    gauge("etcd_mvcc_db_total_size_in_use_in_bytes", () -> store.lastStatus().getUsedBytes());
+    gauge("etcd_debugging_mvcc_keys_total", () -> store.lastStatus().getKeys());
+    gauge("etcd_debugging_mvcc_current_revision", store::revision);
+    gauge(
+        "etcd_debugging_mvcc_compact_revision",
+        () -> Math.max(0, store.lastStatus().getCompactRevision()));
+    gauge("etcd_debugging_mvcc_watcher_total", hub::watcherCount);
+    gauge("lockstep_etcd_leases", () -> store.lastStatus().getLeases());
+    gauge("lockstep_etcd_full", () -> store.isFull(store.lastStatus()) ? 1 : 0);
+    gauge("lockstep_etcd_streams", streams::streams);
+  }
+
+  private void gauge(String name, Supplier<Number> value) {
+    Gauge.builder(name, value).register(meters);
   }
 
   @Override
@@ -61,45 +76,19 @@ final class Monitoring implements Probes, ServerInterceptor {
         .exceptionally(failure -> "RAFT NO LEADER");
   }
 
-  /** The store's figures are those of the last heartbeat, so this works without a quorum. */
   @Override
   public String metrics() {
-    StoreStatus status = store.lastStatus();
-    Map<String, Long> gauges = new LinkedHashMap<>();
-    gauges.put("etcd_server_has_leader", store.isSilent() || store.revision() == 0 ? 0L : 1L);
-    gauges.put("etcd_server_quota_backend_bytes", status.getQuotaBytes());
-    gauges.put("etcd_mvcc_db_total_size_in_bytes", status.getUsedBytes());
-    gauges.put("etcd_mvcc_db_total_size_in_use_in_bytes", status.getUsedBytes());
-    gauges.put("etcd_debugging_mvcc_keys_total", status.getKeys());
-    gauges.put("etcd_debugging_mvcc_current_revision", store.revision());
-    gauges.put("etcd_debugging_mvcc_compact_revision", Math.max(0, status.getCompactRevision()));
-    gauges.put("etcd_debugging_mvcc_watcher_total", (long) hub.watcherCount());
-    gauges.put("lockstep_etcd_leases", status.getLeases());
-    gauges.put("lockstep_etcd_full", store.isFull(status) ? 1L : 0L);
-    gauges.put("lockstep_etcd_streams", (long) streams.streams());
-    StringBuilder text = new StringBuilder();
-    gauges.forEach(
-        (name, value) -> text.append("# TYPE " + name + " gauge\n" + name + " " + value + "\n"));
-    text.append("# TYPE " + HANDLED + " counter\n");
-    handled.forEach((method, counts) -> CODES.forEach(code -> append(text, method, code, counts)));
-    return text.toString();
+    return meters.scrape();
   }
 
-  private static void append(
-      StringBuilder text, MethodDescriptor<?, ?> method, Status.Code code, AtomicLongArray counts) {
-    long count = counts.get(code.value());
-    if (count > 0) {
-      String type = method.getType().name().toLowerCase(Locale.ROOT).replace("streaming", "stream");
-      text.append(
-          "%s{grpc_code=\"%s\",grpc_method=\"%s\",grpc_service=\"%s\",grpc_type=\"%s\"} %s\n"
-              .formatted(
-                  HANDLED,
-                  nameInGo(code),
-                  method.getBareMethodName(),
-                  method.getServiceName(),
-                  type,
-                  count));
-    }
+  private Counter handled(MethodDescriptor<?, ?> method, Status.Code code) {
+    String type = method.getType().name().toLowerCase(Locale.ROOT).replace("streaming", "stream");
+    return Counter.builder("grpc_server_handled_total")
+        .tag("grpc_code", nameInGo(code))
+        .tag("grpc_method", String.valueOf(method.getBareMethodName()))
+        .tag("grpc_service", String.valueOf(method.getServiceName()))
+        .tag("grpc_type", type)
+        .register(meters);
   }
 
   private static String nameInGo(Status.Code code) {
@@ -116,14 +105,11 @@ final class Monitoring implements Probes, ServerInterceptor {
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    AtomicLongArray counts =
-        handled.computeIfAbsent(
-            call.getMethodDescriptor(), method -> new AtomicLongArray(CODES.size()));
     return next.startCall(
         new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
           @Override
           public void close(Status status, Metadata trailers) {
-            counts.incrementAndGet(status.getCode().value());
+            handled(call.getMethodDescriptor(), status.getCode()).increment();
             super.close(status, trailers);
           }
         },
