@@ -123,6 +123,7 @@
     <assertj.version>3.27.7</assertj.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-csv.version>1.14.1</commons-csv.version>
+    <commons-io.version>2.20.0</commons-io.version>
     <cvss-calculator.version>1.5.1</cvss-calculator.version>
     <!-- The interpreter of contracts. Another version must reproduce the gas that its tests record. -->
     <endive.version>1.2.0</endive.version>
@@ -581,6 +582,11 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-csv</artifactId>
         <version>${commons-csv.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jline</groupId>

@@ -85,15 +85,11 @@ public final class YamlDocument {
     } catch (NoSuchFileException e) {
       throw new ConfigException("there is no file " + file, e);
     }
-    int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
-    if (mark == 0xfeff || mark == 0xfffe) {
-      throw new ConfigException(file + " is encoded in UTF-16; save it as UTF-8");
-    }
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       return text.indexOf(0xfeff) == 0 ? text.substring(1) : text;
     } catch (CharacterCodingException e) {
-      throw new ConfigException(file + " is not valid UTF-8", e);
+      throw new ConfigException(file + " is not valid UTF-8; save it in that encoding", e);
     }
   }
 

@@ -113,9 +113,10 @@ class YamlDocumentTest {
   }
 
   @Test
-  void utf16IsNamed() throws IOException {
+  void utf16IsRefused() throws IOException {
     Path file = folder.resolve("cluster.yaml");
     Files.writeString(file, Files.readString(file), StandardCharsets.UTF_16);
-    assertThatThrownBy(this::open).hasMessageContaining("UTF-16").hasMessageContaining("UTF-8");
+    assertThatThrownBy(this::open)
+        .hasMessageEndingWith("is not valid UTF-8; save it in that encoding");
   }
 }

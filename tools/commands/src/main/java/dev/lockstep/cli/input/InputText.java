@@ -1,5 +1,11 @@
 package dev.lockstep.cli.input;
 
+import static org.apache.commons.io.ByteOrderMark.UTF_16BE;
+import static org.apache.commons.io.ByteOrderMark.UTF_16LE;
+import static org.apache.commons.io.ByteOrderMark.UTF_32BE;
+import static org.apache.commons.io.ByteOrderMark.UTF_32LE;
+import static org.apache.commons.io.ByteOrderMark.UTF_8;
+
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +17,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import org.apache.commons.io.Charsets;
+import org.apache.commons.io.input.BOMInputStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -47,12 +55,12 @@ public final class InputText extends Reader {
   public InputText(Path file, Charset given) throws IOException {
     InputStream bytes = new BufferedInputStream(Files.newInputStream(file));
     try {
-      bytes.mark(4);
-      charset = charset(HexFormat.of().formatHex(bytes.readNBytes(4)), given);
-      bytes.reset();
+      refuseArchive(magic(bytes));
+      BOMInputStream text = afterMark(bytes, given);
+      charset = Charsets.toCharset(text.getBOMCharsetName(), given);
       decoded =
           new InputStreamReader(
-              bytes,
+              text,
               charset
                   .newDecoder()
                   .onMalformedInput(CodingErrorAction.REPLACE)
@@ -67,23 +75,37 @@ public final class InputText extends Reader {
     }
   }
 
-  private static Charset charset(String magic, Charset given) throws IOException {
-    if (magic.equals("504b0304") || magic.equals("d0cf11e0")) {
+  private static void refuseArchive(String magic) throws NotTextException {
+    if (magic.startsWith("504b0304") || magic.startsWith("d0cf11e0")) {
       throw new NotTextException("This is a workbook or a ZIP archive; save it as CSV first");
     } else if (magic.startsWith("1f8b")) {
       throw new NotTextException("This file is compressed with gzip; unpack it first");
-    } else if (magic.equals("fffe0000") || magic.equals("0000feff")) {
-      return Charset.forName("UTF-32");
-    } else if (magic.startsWith("fffe") || magic.startsWith("feff")) {
-      return StandardCharsets.UTF_16;
-    } else if (magic.startsWith("efbbbf")) {
-      return StandardCharsets.UTF_8;
-    } else if (given.equals(StandardCharsets.UTF_8) && magic.matches("..00..00|00..00..")) {
+    }
+  }
+
+  /** The first five bytes in hexadecimal, which stay unread. The stream must support marks. */
+  public static String magic(InputStream bytes) throws IOException {
+    bytes.mark(5);
+    String magic = HexFormat.of().formatHex(bytes.readNBytes(5));
+    bytes.reset();
+    return magic;
+  }
+
+  /**
+   * The bytes after a byte order mark, and the encoding that it names. UTF-16 without one is
+   * refused in place of UTF-8, which would read it as text with zeros.
+   */
+  public static BOMInputStream afterMark(InputStream bytes, Charset given) throws IOException {
+    String magic = magic(bytes);
+    if (given.equals(StandardCharsets.UTF_8) && magic.matches("(..00..00|00..00..).*")) {
       throw new NotTextException(
           "This looks like UTF-16 without a byte order mark; give --encoding UTF-16"
-              + (magic.endsWith("00") ? "LE" : "BE"));
+              + (magic.startsWith("00") ? "BE" : "LE"));
     }
-    return given;
+    return BOMInputStream.builder()
+        .setInputStream(bytes)
+        .setByteOrderMarks(UTF_8, UTF_16LE, UTF_16BE, UTF_32LE, UTF_32BE)
+        .get();
   }
 
   /** The start of the text, up to 64 Ki characters, whatever was read since. */

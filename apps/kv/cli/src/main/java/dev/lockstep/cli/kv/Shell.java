@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.commons.io.input.BOMInputStream;
 import org.jline.reader.Candidate;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
@@ -79,12 +80,9 @@ final class Shell {
    * @return its exit code, or 0
    */
   int runAll(InputStream in) throws IOException {
+    InputStream text = BOMInputStream.builder().setInputStream(in).get();
     BufferedReader lines =
-        new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()));
-    lines.mark(1);
-    if (lines.read() != '\uFEFF') {
-      lines.reset();
-    }
+        new BufferedReader(new InputStreamReader(text, StandardCharsets.UTF_8.newDecoder()));
     int number = 0;
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       number++;

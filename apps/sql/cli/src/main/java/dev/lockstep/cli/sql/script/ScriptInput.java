@@ -1,11 +1,9 @@
 package dev.lockstep.cli.sql.script;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.lockstep.cli.input.InputText;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -15,10 +13,11 @@ import java.io.Reader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
+import org.apache.commons.io.Charsets;
+import org.apache.commons.io.input.BOMInputStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -53,40 +52,22 @@ public final class ScriptInput {
    */
   public ScriptInput(InputStream source, @Nullable Charset given) throws IOException {
     InputStream bytes = new BufferedInputStream(source);
-    if (magic(bytes).startsWith("1f8b")) {
+    if (InputText.magic(bytes).startsWith("1f8b")) {
       bytes = new BufferedInputStream(new GZIPInputStream(bytes, buffer.length));
     }
-    String magic = magic(bytes);
-    Charset marked = markedCharset(magic);
-    fixed = marked != null || given != null;
-    charset = marked != null ? marked : given != null ? given : UTF_8;
-    undecoded = !charset.name().contains("UTF-16") && !charset.name().contains("UTF-32");
-    reader = new InputStreamReader(bytes, (undecoded ? ISO_8859_1 : charset).newDecoder());
-  }
-
-  private static String magic(InputStream bytes) throws IOException {
-    bytes.mark(5);
-    String magic = HexFormat.of().formatHex(bytes.readNBytes(5));
-    bytes.reset();
-    return magic;
-  }
-
-  private static @Nullable Charset markedCharset(String magic) throws IOException {
+    String magic = InputText.magic(bytes);
     if (magic.equals("5047444d50") || magic.equals("746f632e64")) {
       throw new IOException(
           "This is an archive of pg_dump, not SQL; convert it with 'pg_restore -f dump.sql FILE'");
     } else if (magic.startsWith("504b0304")) {
       throw new IOException("This is a ZIP archive; unpack it first");
-    } else if (magic.startsWith("fffe0000") || magic.startsWith("0000feff")) {
-      return Charset.forName("UTF-32");
-    } else if (magic.startsWith("fffe") || magic.startsWith("feff")) {
-      return UTF_16;
-    } else if (magic.matches("(?!00)..00..00.*")) {
-      return UTF_16LE;
-    } else if (magic.matches("00(?!00)..00.*")) {
-      return UTF_16BE;
     }
-    return magic.startsWith("efbbbf") ? UTF_8 : null;
+    Charset unmarked = given == null ? UTF_8 : given;
+    BOMInputStream text = InputText.afterMark(bytes, unmarked);
+    fixed = text.hasBOM() || given != null;
+    charset = Charsets.toCharset(text.getBOMCharsetName(), unmarked);
+    undecoded = !charset.name().contains("UTF-16") && !charset.name().contains("UTF-32");
+    reader = new InputStreamReader(text, (undecoded ? ISO_8859_1 : charset).newDecoder());
   }
 
   /** Follows {@code SET client_encoding}, which names the encoding as PostgreSQL does. */

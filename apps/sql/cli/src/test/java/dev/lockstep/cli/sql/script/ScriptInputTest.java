@@ -38,12 +38,12 @@ class ScriptInputTest {
 
   @Test
   void encodingsAndLineEndingsMakeNoDifference() throws Exception {
-    for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
-      for (String mark : List.of("", Character.toString(0xfeff))) {
-        for (String ending : List.of("\n", "\r\n", "\r")) {
-          assertThat(read((mark + SCRIPT.replace("\n", ending)).getBytes(charset), null))
-              .isEqualTo(STATEMENTS);
-        }
+    for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE")) {
+      for (String ending : List.of("\n", "\r\n", "\r")) {
+        String script = SCRIPT.replace("\n", ending);
+        assertThat(read((Character.toString(0xfeff) + script).getBytes(charset), null))
+            .isEqualTo(STATEMENTS);
+        assertThat(read(script.getBytes(charset), Charset.forName(charset))).isEqualTo(STATEMENTS);
       }
     }
   }
@@ -80,6 +80,10 @@ class ScriptInputTest {
   void otherEncodingsMustBeNamed() throws Exception {
     assertThatThrownBy(() -> read(("\n" + SCRIPT).getBytes(ISO_8859_1), null))
         .hasMessageStartingWith("line 2: the text is not UTF-8");
+    for (String charset : List.of("UTF-16LE", "UTF-16BE")) {
+      assertThatThrownBy(() -> read(SCRIPT.getBytes(charset), null))
+          .hasMessageEndingWith("give --encoding " + charset);
+    }
     assertThat(read(SCRIPT.getBytes(ISO_8859_1), ISO_8859_1)).isEqualTo(STATEMENTS);
     assertThat(read("SET client_encoding = 'WIN1252';\nselect '€'".getBytes("windows-1252"), null))
         .containsExactly("2 select '€'");
