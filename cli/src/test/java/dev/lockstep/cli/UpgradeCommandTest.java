@@ -9,7 +9,6 @@ import dev.lockstep.fabric.sample.SampleNetwork;
 import dev.lockstep.launch.JvmLauncher;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.testsupport.Await;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -64,7 +63,7 @@ class UpgradeCommandTest extends GroupTest {
 
   @Test
   @Tag("slow")
-  void anOrderingServiceIsToldWhatToSet() throws Exception {
+  void aNewOrderingServiceNeedsNoSwitch() throws Exception {
     BackgroundProcesses.launcher = new JvmLauncher(Main.class);
     SampleNetwork network = SampleNetwork.write(group.path("network"), 4, List.of(1));
     group.ok(
@@ -73,13 +72,6 @@ class UpgradeCommandTest extends GroupTest {
                 network.genesis().get(0),
                 network.orderers().stream().map(Path::toString).collect(Collectors.joining(",")),
                 group.basePort()));
-    String newest = Files.readString(group.path("g/fabric.yaml"));
-    group.edit("g/fabric.yaml", text -> text.replaceFirst("(?m)^rules: .*", "rules: 2"));
-    group.ok("up @g");
-    assertThat(group.refused("upgrade @g --yes")).contains("in every fabric.yaml");
-    group.edit("g/fabric.yaml", text -> newest);
-    assertThat(group.refused("upgrade @g --yes")).contains("started before");
-    group.ok("down @g");
     group.ok("up @g");
     assertThat(group.ok("upgrade @g")).contains("complete");
   }

@@ -1,28 +1,19 @@
 package dev.lockstep.fabric;
 
+import dev.lockstep.protocol.view.View;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The rules by which nodes execute a command. The command names its version, so a stored log and
- * nodes of different releases give the same blocks and replies. A released version never changes.
- * Rules that only refuse more need no version: nodes apply them before a command is ordered.
+ * The ordering rules by which nodes execute a command; {@link OrderingRule} says what each version
+ * changes. The command names its version, so a stored log gives the same blocks and replies. A
+ * released version never changes. Rules that only refuse more need no version: nodes apply them
+ * before a command is ordered.
  */
 @NullMarked
 public enum RulesVersion {
-  /** The first releases: ECDSA signers only, and fewer checks than peers make. */
   V1(1),
-
-  /** What peers accept, including Ed25519 signers on channels with the capability V3_0. */
   V2(2),
-
-  /**
-   * A configuration must not depend on a retired node. Nodes serve blocks to signed requests only.
-   */
   V3(3),
-  /**
-   * Every node belongs to an organisation of every channel. A BFT channel cuts blocks after its
-   * {@code request_batch_max_interval}.
-   */
   V4(4);
 
   /** The version that a new service starts with. */
@@ -34,14 +25,24 @@ public enum RulesVersion {
     this.number = number;
   }
 
-  /** The value of {@code rules} in {@code fabric.yaml}. */
+  /** As commands and {@code fabric.yaml} name it. */
   public int number() {
     return number;
   }
 
-  /** Whether this version has the rules that the other one added. */
-  public boolean includes(RulesVersion other) {
-    return number >= other.number;
+  /** Whether a command states this version. One that states none has the first. */
+  public boolean hasPrefix() {
+    return this != V1;
+  }
+
+  /**
+   * The version for new commands. The fifth rules of the group imply version 4. Until the group has
+   * them, it may have nodes that admit nothing newer than their {@code fabric.yaml} says.
+   *
+   * @param configured what {@code fabric.yaml} says
+   */
+  public static RulesVersion inForce(View view, RulesVersion configured) {
+    return view.rulesVersion() >= dev.lockstep.protocol.view.RulesVersion.FIFTH ? V4 : configured;
   }
 
   /**

@@ -25,10 +25,13 @@ record UpgradeState(GroupSurvey survey, GroupExtension extension) {
     lines.add(
         "The group runs under rules version %d, and its service under version %d."
             .formatted(view.rulesVersion(), view.serviceVersion()));
-    if (!hasManagers() && !isReachedBy(view)) {
+    if (nodesWillSwitch()) {
+      lines.add(
+          "Its nodes switch it to the newest rules by themselves, once all run this release.");
+    } else if (!hasManagers() && !isReachedBy(view)) {
       lines.add(
           extension.isManagedByNodes()
-              ? "Its nodes manage it, so it keeps these versions."
+              ? "Its nodes are fixed, so only a restore can switch it: back it up, stop it, and run 'lockstep restore'."
               : "It has no managers, so only a restore can switch it: back it up, stop it, and run 'lockstep restore', whose --managers gives it some.");
     } else if (hasManagers()
         && !isBundled()
@@ -58,7 +61,16 @@ record UpgradeState(GroupSurvey survey, GroupExtension extension) {
     if (all.isEmpty() && isBundled() && deployed().count() > 1) {
       all.add("the replicas have different versions of the service, " + deployed().toList());
     }
+    if (all.isEmpty() && nodesWillSwitch()) {
+      all.add("the nodes have not all reached each other yet; try again shortly");
+    }
     return all;
+  }
+
+  private boolean nodesWillSwitch() {
+    return extension.isManagedByNodes()
+        && survey.view().managers().needed() > 0
+        && !survey.view().hasNewestRules();
   }
 
   private boolean failedMigration(int id) {

@@ -1,22 +1,15 @@
 package dev.lockstep.cli.fabric;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.cluster.NodeProcesses;
-import dev.lockstep.cli.upgrade.ApplicationUpgrade;
-import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
-import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.OrdererEnvironment;
 import dev.lockstep.fabric.node.OrderingService;
-import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -48,26 +41,12 @@ final class FabricGroup implements GroupExtension, NodeProcesses {
 
   @Override
   public int serviceVersionAfterRestore() {
-    return OrderingService.VIEW_FOLLOWING_VERSION;
+    return OrderingService.VERSION;
   }
 
   @Override
   public boolean isManagedByNodes() {
     return true;
-  }
-
-  /** Each organisation keeps its own {@code fabric.yaml}, so no command can switch them all. */
-  @Override
-  public List<ApplicationUpgrade> upgrades(ClusterDirectory directory) throws IOException {
-    int newest = RulesVersion.CURRENT.number();
-    FabricFolder folder = FabricFolder.open(directory.path());
-    return folder.file().rules() >= newest
-        ? restarts(folder)
-        : List.of(
-            new ApplicationUpgrade(
-                "set 'rules: %d' in every fabric.yaml once all frontends run this release, and roll again"
-                    .formatted(newest),
-                Optional.empty()));
   }
 
   @Override
@@ -100,23 +79,6 @@ final class FabricGroup implements GroupExtension, NodeProcesses {
   @Override
   public int startSeconds() {
     return START_SECONDS;
-  }
-
-  /** A node reads {@code fabric.yaml} only at its start. */
-  private static List<ApplicationUpgrade> restarts(FabricFolder folder) throws IOException {
-    Instant changed = Files.getLastModifiedTime(folder.path().resolve("fabric.yaml")).toInstant();
-    for (Path node : folder.nodes()) {
-      JsonNode status = AdminClient.status(ReplicaDirectory.openWithoutKeys(node)).statusOrNull();
-      if (status != null
-          && status.has("started")
-          && Instant.parse(status.path("started").asText()).isBefore(changed)) {
-        return List.of(
-            new ApplicationUpgrade(
-                "roll the nodes, which were started before the last change of fabric.yaml",
-                Optional.empty()));
-      }
-    }
-    return List.of();
   }
 
   /**

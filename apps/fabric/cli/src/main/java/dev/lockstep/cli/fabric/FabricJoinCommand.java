@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.Main;
 import dev.lockstep.fabric.RefusedException;
-import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.folder.FabricFile;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.Operator;
@@ -96,7 +95,7 @@ final class FabricJoinCommand implements Callable<Integer> {
           folder
               .warnings(block.config(), operator.directory())
               .forEach(warning -> out.println("WARNING: " + warning + "."));
-          if (signer != null && addAsAdmin(folder, operator, block, signer)) {
+          if (signer != null && addAsAdmin(operator, block, signer)) {
             out.println(ADDED);
             out.flush();
           } else {
@@ -106,11 +105,9 @@ final class FabricJoinCommand implements Callable<Integer> {
   }
 
   /** Tries each channel's policy. False if the admin is one of several whose approval is needed. */
-  private static boolean addAsAdmin(
-      FabricFolder folder, Operator operator, GenesisBlock block, SigningIdentity signer)
+  private static boolean addAsAdmin(Operator operator, GenesisBlock block, SigningIdentity signer)
       throws IOException {
     String refusal = "the service has no channel yet";
-    boolean consortium = folder.file().rules() != RulesVersion.V1.number();
     for (Commands.ChannelHeight each : operator.group().heights()) {
       Commands.Verdict verdict =
           operator
@@ -120,12 +117,9 @@ final class FabricJoinCommand implements Callable<Integer> {
         return true;
       }
       refusal = verdict.info();
-      if (verdict.status() != Status.FORBIDDEN && !consortium) {
-        break;
-      }
     }
     Identity member = block.config().msps().memberOrNull(signer.serialized());
-    if (!consortium || member == null || !member.has(Role.ADMIN)) {
+    if (member == null || !member.has(Role.ADMIN)) {
       throw new CommandFailure("the nodes refuse the channel: " + refusal);
     }
     return false;

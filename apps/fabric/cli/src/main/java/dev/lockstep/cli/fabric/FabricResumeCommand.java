@@ -5,7 +5,6 @@ import dev.lockstep.cli.Main;
 import dev.lockstep.fabric.folder.ChainRecovery;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.Operator;
-import dev.lockstep.fabric.node.FabricNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -52,7 +51,6 @@ final class FabricResumeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     FabricFolder service = FabricFolder.open(directory);
-    FabricNode.requireConsortium(service.file().rulesVersion());
     for (Path folder : folders) {
       if (!Files.isDirectory(folder)) {
         throw new IOException(folder + " is not a folder");

@@ -10,7 +10,7 @@ import dev.lockstep.cli.Text;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ReplicaDirectory;
-import dev.lockstep.fabric.RulesVersion;
+import dev.lockstep.fabric.RestoreRule;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.Operator;
@@ -78,7 +78,7 @@ final class FabricStatusCommand implements Callable<Integer> {
     try (Operator operator = new Operator(folder)) {
       consortium = ConsortiumReport.of(operator);
       if (!consortium.directory().nodes().isEmpty()
-          && folder.cluster().view().serviceVersion() > 1) {
+          && RestoreRule.PAUSE.holdsUnder(folder.cluster().view().serviceVersion())) {
         for (String channel : operator.group().paused()) {
           warnings.add(
               "channel " + channel + " is paused after a restore; see 'lockstep fabric resume'");
@@ -96,11 +96,6 @@ final class FabricStatusCommand implements Callable<Integer> {
                 warnings.add(
                     "further approvals will end channel %s; 'lockstep fabric remove --withdraw' takes one back"
                         .formatted(channel)));
-    if (folder.file().rulesVersion() == RulesVersion.V2
-        && consortium.directory().members().size() < consortium.directory().nodes().size()) {
-      warnings.add(
-          "an organisation that has left can read all blocks until every fabric.yaml has 'rules: 3'");
-    }
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       List<Map<String, Object>> channels = new ArrayList<>();

@@ -32,7 +32,7 @@ public record NodeParticipation(FabricNode node, Predicate<String> isServed)
 
   @Override
   public List<ParticipationApi.Info> list() throws IOException {
-    Directory directory = node.directoryOfGroup();
+    Directory directory = node.consortium().directory();
     Directory.Node self = directory.nodes().get(node.id());
     boolean member = self == null || self.role().isMember();
     List<ParticipationApi.Info> all = new ArrayList<>();

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
+import dev.lockstep.fabric.OrderingRule;
 import dev.lockstep.fabric.RulesVersion;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -104,7 +105,7 @@ public final class EnvelopeForm {
         signature = scanner.content();
       } else if (scanner.number() <= Envelope.SIGNATURE_FIELD_NUMBER) {
         return null;
-      } else if (rules == RulesVersion.V1) {
+      } else if (!OrderingRule.SHORTEST_TAGS.holdsUnder(rules)) {
         unknown.writeBytes(scanner.field().toByteArray());
       } else {
         unknown.writeBytes(shortest(scanner.tag()));

@@ -2,7 +2,6 @@ package dev.lockstep.fabric.broadcast;
 
 import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.RefusedException;
-import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.block.EnvelopeForm;
 import dev.lockstep.fabric.block.WireRules;
 import dev.lockstep.fabric.config.ChannelConfig;
@@ -37,26 +36,6 @@ public final class BroadcastRules {
       return member != null && member.hasSigned(envelope);
     } catch (RefusedException e) {
       return false;
-    }
-  }
-
-  /**
-   * The oldest rules by which the nodes order an envelope that {@link #judge} accepted. Nodes of
-   * earlier releases execute only version 1.
-   */
-  public static RulesVersion rulesNeeded(Envelope envelope, ChannelConfig config) {
-    try {
-      ParsedHeaders headers = ParsedHeaders.of(envelope);
-      if (headers.channel().getType() == HeaderType.CONFIG_UPDATE_VALUE) {
-        ConfigUpdates.propose(config, envelope, RulesVersion.V1);
-        return RulesVersion.V1;
-      }
-      return config.msps().memberOrNull(headers.creator(), RulesVersion.V1) == null
-              && config.msps().memberOrNull(headers.creator()) != null
-          ? RulesVersion.V2
-          : RulesVersion.V1;
-    } catch (RefusedException e) {
-      return RulesVersion.V2;
     }
   }
 

@@ -2,6 +2,7 @@ package dev.lockstep.fabric.config;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.lockstep.fabric.OrderingRule;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.block.Blocks;
@@ -236,7 +237,7 @@ public final class ChannelConfig {
    * BatchTimeout. Commands of earlier rules still cut by BatchTimeout, so the shorter wins.
    */
   public long batchTimeoutMicros(RulesVersion rules) {
-    return rules.includes(RulesVersion.V4) && hasBatchInterval()
+    return OrderingRule.BATCH_INTERVAL.holdsUnder(rules) && hasBatchInterval()
         ? Math.min(orderer.intervalMicros(), batch().timeoutMicros())
         : batch().timeoutMicros();
   }
@@ -311,7 +312,7 @@ public final class ChannelConfig {
                 organization.getKey(), organization.getValue(), msp));
       }
     }
-    if (rules == RulesVersion.V1) {
+    if (!OrderingRule.CONSENSUS_MIGRATION.holdsUnder(rules)) {
       requireSameConsensusType(next);
     }
     boolean hadApplications = config.getChannelGroup().containsGroups(ChannelGroup.APPLICATION);

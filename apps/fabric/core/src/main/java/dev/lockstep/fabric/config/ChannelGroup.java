@@ -2,6 +2,7 @@ package dev.lockstep.fabric.config;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import dev.lockstep.fabric.OrderingRule;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
 import java.util.List;
@@ -62,7 +63,9 @@ record ChannelGroup(
           "BlockDataHashStructure width only supported at MaxUint32 in this version");
     }
     values.requireCapabilities(
-        "Channel", CAPABILITIES, rules == RulesVersion.V1 ? Set.of() : SUPERSEDED);
+        "Channel",
+        CAPABILITIES,
+        OrderingRule.SUPERSEDED_CAPABILITIES.holdsUnder(rules) ? SUPERSEDED : Set.of());
     return new ChannelGroup(
         values.addresses("OrdererAddresses"),
         values.capabilities().contains("V3_0"),

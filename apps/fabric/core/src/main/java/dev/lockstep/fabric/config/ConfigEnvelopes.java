@@ -3,6 +3,7 @@ package dev.lockstep.fabric.config;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Timestamp;
+import dev.lockstep.fabric.OrderingRule;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.block.EnvelopeForm;
@@ -115,7 +116,7 @@ public final class ConfigEnvelopes {
       throw new RefusedException(
           "the new configuration is not signed by one who may broadcast: " + refusal);
     }
-    if (rules != RulesVersion.V1) {
+    if (OrderingRule.CHECKS_OF_PEERS.holdsUnder(rules)) {
       WireRules.requireReadableHeaders(envelope, payload);
       WireRules.requirePlain(payload.getData(), ConfigEnvelope.getDescriptor());
       // Peers mark such a transaction invalid and keep the old configuration.

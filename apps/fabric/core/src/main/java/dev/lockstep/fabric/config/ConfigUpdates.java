@@ -2,6 +2,7 @@ package dev.lockstep.fabric.config;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.lockstep.fabric.OrderingRule;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.msp.Identity;
@@ -71,7 +72,7 @@ public final class ConfigUpdates {
         Config.newBuilder().setSequence(current.sequence() + 1).setChannelGroup(group).build();
     ChannelConfig next = ChannelConfig.of(current.channelId(), config, rules);
     current.requireMayBecome(next, rules);
-    if (rules != RulesVersion.V1) {
+    if (OrderingRule.CHECKS_OF_PEERS.holdsUnder(rules)) {
       ConfigEncodings.checkUpdate(update);
       PeerRules.checkUpdate(current, next);
     }

@@ -3,6 +3,7 @@ package dev.lockstep.fabric.config;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import dev.lockstep.fabric.OrderingRule;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
 import java.util.ArrayList;
@@ -75,7 +76,9 @@ record OrdererGroup(
   private static OrdererGroup read(ConfigGroup group, RulesVersion rules) throws RefusedException {
     ConfigValues values = new ConfigValues("/Channel/Orderer", group, VALUES);
     values.requireCapabilities(
-        "Orderer", CAPABILITIES, rules == RulesVersion.V1 ? Set.of() : SUPERSEDED);
+        "Orderer",
+        CAPABILITIES,
+        OrderingRule.SUPERSEDED_CAPABILITIES.holdsUnder(rules) ? SUPERSEDED : Set.of());
     ConsensusType type = values.required("ConsensusType", ConsensusType.parser());
     ConsensusKind kind = kind(type.getType());
     Map<String, ConfigGroup> organizations = new TreeMap<>(group.getGroupsMap());

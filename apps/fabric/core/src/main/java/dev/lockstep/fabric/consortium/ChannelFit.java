@@ -1,6 +1,7 @@
 package dev.lockstep.fabric.consortium;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.fabric.OrderingRule;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.consortium.Directory.Node;
@@ -76,7 +77,7 @@ public final class ChannelFit {
           + " needs the new node; update the channel first";
     }
     for (Node node : directory.members()) {
-      if (rules.includes(RulesVersion.V4)
+      if (OrderingRule.NO_OUTSIDERS.holdsUnder(rules)
           && node.role() == Directory.Role.LEAVING
           && node.record() != null
           && !Outsiders.isKnown(config, node)) {

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Contact;
 import dev.lockstep.crypto.ClusterVerifier;
+import dev.lockstep.fabric.OrderingRule;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.block.BlockHeaders;
@@ -193,7 +194,7 @@ public final class Consortium {
       return addChannel(sender, add, digest, rules);
     }
     if (proposal instanceof Proposal.ResumeChannel resume) {
-      return resumeChannel(sender, resume.end(), digest);
+      return resumeChannel(sender, resume.end(), digest, rules);
     }
     if (proposal instanceof Proposal.RemoveChannel remove) {
       return removeChannel(sender, remove.channel(), digest);
@@ -224,7 +225,7 @@ public final class Consortium {
       Node sender, Proposal.AddChannel add, Digest digest, RulesVersion rules)
       throws RefusedException {
     Block block = configBlock(add);
-    ChannelConfig config = ChannelConfig.ofBlock(block, RulesVersion.V2);
+    ChannelConfig config = ChannelConfig.ofBlock(block, rules);
     String id = config.channelId();
     Approval approval = new Approval(sender.id(), Action.ADD_CHANNEL, id, digest, false);
     if (approvals.takeLate(approval)) {
@@ -244,7 +245,7 @@ public final class Consortium {
     } else {
       return Outcome.refused("a removed channel with another chain has the name " + id);
     }
-    if (rules.includes(RulesVersion.V4)) {
+    if (OrderingRule.NO_OUTSIDERS.holdsUnder(rules)) {
       require(Outsiders.refusalOfChannel(config, directory()));
     }
     List<Node> members = directory().members();
@@ -274,8 +275,8 @@ public final class Consortium {
 
   /**
    * Why one admin of this organization may not add a channel without approvals; null if it may. It
-   * may if the organization runs a quorum of the nodes, and could approve the channel anyway. The
-   * nodes of an earlier release have not registered, and count for every organization.
+   * may if the organization runs a quorum of the nodes, and could approve the channel anyway. Fixed
+   * nodes that have not registered count for every organization.
    */
   public @Nullable String refusalOfAdmin(String mspId, ChannelConfig config, RulesVersion rules) {
     List<Node> members =
@@ -293,7 +294,9 @@ public final class Consortium {
       return mspId + " does not run a quorum of the nodes, so their operators must approve";
     }
     String outsider =
-        rules.includes(RulesVersion.V4) ? Outsiders.refusalOfChannel(config, directory()) : null;
+        OrderingRule.NO_OUTSIDERS.holdsUnder(rules)
+            ? Outsiders.refusalOfChannel(config, directory())
+            : null;
     if (outsider != null) {
       return outsider;
     }
@@ -324,10 +327,11 @@ public final class Consortium {
     return block;
   }
 
-  private Outcome resumeChannel(Node sender, Proposal.AddChannel end, Digest digest)
+  private Outcome resumeChannel(
+      Node sender, Proposal.AddChannel end, Digest digest, RulesVersion rules)
       throws RefusedException {
     Block block = configBlock(end);
-    String id = ChannelConfig.ofBlock(block, RulesVersion.V2).channelId();
+    String id = ChannelConfig.ofBlock(block, rules).channelId();
     Approval approval = new Approval(sender.id(), Action.RESUME_CHANNEL, id, digest, false);
     BlockHeader known = channels.pausedAt(id);
     if (known == null) {

@@ -3,12 +3,14 @@ package dev.lockstep.fabric.consortium;
 import dev.lockstep.fabric.consortium.Directory.Node;
 import dev.lockstep.fabric.consortium.Directory.Role;
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import dev.lockstep.protocol.view.Weights;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,24 @@ public final class ViewPlan {
    */
   public static View.Managers managers(List<Bytes> keys) {
     return new View.Managers(keys, NodeSet.faults(keys.size()) + 1);
+  }
+
+  /**
+   * The switch to the newest rules, or null if the view has them or a node could not follow.
+   *
+   * @param able the nodes that have told the caller themselves that they have those rules. Faulty
+   *     nodes need only one correct signature, so no signer may rely on the others' care
+   */
+  public static @Nullable ViewChange rulesSwitch(
+      Directory directory, View view, Set<Integer> able) {
+    boolean allFollow =
+        Stream.concat(
+                view.everybody().map(View.Member::replica),
+                directory.present().stream().map(Node::id))
+            .allMatch(able::contains);
+    return allFollow && !view.hasNewestRules()
+        ? ViewChange.of(view).withRules(RulesVersion.NEWEST)
+        : null;
   }
 
   /**

@@ -1,8 +1,11 @@
 package dev.lockstep.fabric.folder;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.node.NullNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.config.YamlRecords;
+import dev.lockstep.fabric.OrderingRule;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.config.ChannelConfig;
@@ -26,6 +29,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.msp.SerializedIdentity;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@value #NAME}: what all nodes and frontends of an ordering service know of it, and nothing
@@ -33,21 +37,25 @@ import org.hyperledger.fabric.protos.msp.SerializedIdentity;
  *
  * @param channels the genesis block of each channel
  * @param nodes by id
- * @param rules the newest {@link RulesVersion} that all nodes can execute; 1 if the file has none
+ * @param rules the {@link RulesVersion} until the group records one; a new file has none
  */
-public record FabricFile(List<String> channels, List<Node> nodes, int rules) {
+public record FabricFile(
+    List<String> channels,
+    List<Node> nodes,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer rules) {
   static final String NAME = "fabric.yaml";
 
   private static final long MAX_BLOCK_BYTES = 256L << 20;
 
   /** For a new service. */
   public FabricFile(List<String> channels, List<Node> nodes) {
-    this(channels, nodes, RulesVersion.CURRENT.number());
+    this(channels, nodes, null);
   }
 
-  public RulesVersion rulesVersion() throws IOException {
+  /** See {@link RulesVersion#inForce}. */
+  RulesVersion configuredRules() throws IOException {
     try {
-      return RulesVersion.of(rules);
+      return rules == null ? RulesVersion.V1 : RulesVersion.of(rules);
     } catch (RefusedException e) {
       throw new IOException(NAME + ", key rules: " + e.getMessage(), e);
     }
@@ -73,7 +81,7 @@ public record FabricFile(List<String> channels, List<Node> nodes, int rules) {
 
   /** Reads the file of a folder. */
   static FabricFile read(Path file) throws IOException {
-    return YamlFile.read(file, FabricFile.class, Map.of("rules", RulesVersion.V1.number()));
+    return YamlFile.read(file, FabricFile.class, Map.of("rules", NullNode.getInstance()));
   }
 
   void write(Path folder) throws IOException {
@@ -83,14 +91,16 @@ public record FabricFile(List<String> channels, List<Node> nodes, int rules) {
   /**
    * What a node registers about itself.
    *
+   * @param inForce the version of the ordering rules
    * @throws IOException with one sentence if the group would refuse it
    */
-  NodeRecord recordOf(Path folder, int id, SigningIdentity signer, Bytes replicaKey)
+  NodeRecord recordOf(
+      Path folder, int id, SigningIdentity signer, Bytes replicaKey, RulesVersion inForce)
       throws IOException {
     NodeRecord record =
         NodeRecord.of(signer, certificates(folder, id), address(node(id).blocks), replicaKey);
-    // Under the first rules, nodes register nothing.
-    String problem = rulesVersion() == RulesVersion.V1 ? null : record.problem(replicaKey);
+    String problem =
+        OrderingRule.CONSORTIUM.holdsUnder(inForce) ? record.problem(replicaKey) : null;
     if (problem != null) {
       throw new IOException(NAME + ", node " + id + ": " + problem);
     }

@@ -1,6 +1,5 @@
 package dev.lockstep.fabric.folder;
 
-import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.block.Blocks;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.consortium.BlockTrust;
@@ -62,10 +61,7 @@ public record MigrationCheck(FabricFolder folder, String channel, boolean sameAd
       return Migration.NOT_COPIED;
     }
     ChannelConfig config = newest(ChainCopy.Tip.of(copy.get()), old);
-    String outsider =
-        folder.file().rulesVersion().includes(RulesVersion.V4)
-            ? Outsiders.refusalOfChannel(config, directory)
-            : null;
+    String outsider = Outsiders.refusalOfChannel(config, directory);
     String unfit =
         outsider != null ? outsider : ChannelFit.problemWithAll(config, directory.members());
     return unfit == null

@@ -9,7 +9,6 @@ import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.consortium.Outcome;
 import dev.lockstep.fabric.consortium.Proposal;
 import dev.lockstep.fabric.node.ConsortiumClient;
-import dev.lockstep.fabric.node.FabricNode;
 import dev.lockstep.fabric.node.KeptChains;
 import dev.lockstep.fabric.takeover.BlockFolders;
 import dev.lockstep.fabric.takeover.BlockSource;
@@ -34,19 +33,23 @@ public final class Operator implements AutoCloseable {
   /** Connects to the group as the folder's first client. */
   public Operator(FabricFolder folder) throws IOException {
     this.folder = folder;
-    RulesVersion rules = folder.file().rulesVersion();
+    RulesVersion rules = folder.file().configuredRules();
     ClientDirectory first = ClientDirectory.open(folder.cluster().firstClient());
     proxy = ServiceProxy.builder(first.cluster(), first.credentials()).views(first.views()).build();
-    client = new ConsortiumClient(proxy, first.cluster().clusterDigest(), rules);
+    client =
+        new ConsortiumClient(
+            proxy,
+            first.cluster().clusterDigest(),
+            () -> RulesVersion.inForce(proxy.view(), rules));
   }
 
   public ConsortiumClient group() {
     return client;
   }
 
-  /** The group's directory; empty while the service has the rules of earlier releases. */
+  /** The group's directory. */
   public Directory directory() throws IOException {
-    return folder.file().rulesVersion() == RulesVersion.V1 ? Directory.EMPTY : client.directory();
+    return client.directory();
   }
 
   /** See {@link KeptChains#requireContinued}. */
@@ -100,7 +103,6 @@ public final class Operator implements AutoCloseable {
   }
 
   private List<ReplicaDirectory> members() throws IOException {
-    FabricNode.requireConsortium(folder.file().rulesVersion());
     Directory directory = client.directory();
     List<ReplicaDirectory> members = new ArrayList<>();
     for (Path path : folder.nodes()) {

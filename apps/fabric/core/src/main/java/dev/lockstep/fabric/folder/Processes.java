@@ -3,6 +3,7 @@ package dev.lockstep.fabric.folder;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.admin.CertificateExpiry;
 import dev.lockstep.fabric.admin.NodeParticipation;
 import dev.lockstep.fabric.admin.Operations;
@@ -44,7 +45,12 @@ public final class Processes {
     InetSocketAddress listen = FabricFile.address(settings.listen());
     SigningIdentity signer = signer(folder, settings.mspFolder(), settings.mspId());
     NodeRecord record =
-        fabric.recordOf(root, id, signer, replica.credentials().signingPublicKey().raw());
+        fabric.recordOf(
+            root,
+            id,
+            signer,
+            replica.credentials().signingPublicKey().raw(),
+            RulesVersion.inForce(replica.cluster().view(), fabric.configuredRules()));
     FabricNode node;
     try {
       node =
@@ -69,7 +75,7 @@ public final class Processes {
           replica.cluster(),
           ClientDirectory.open(folder.resolve(settings.client())).credentials(),
           FabricFolder.nodeSet(replica.cluster(), fabric, root, id),
-          fabric.rulesVersion(),
+          fabric.configuredRules(),
           record);
       if (settings.frontend() != null) {
         frontend =
@@ -141,7 +147,7 @@ public final class Processes {
             fabric.genesis(root),
             client.views(),
             FabricFolder.nodeSet(client.cluster(), fabric, root, near),
-            fabric.rulesVersion(),
+            fabric.configuredRules(),
             PrivateFolder.ensure(folder.resolve(settings.data())),
             new InetSocketAddress(listen.getHostString(), listen.getPort()),
             bytes(folder, settings.tlsCertificate()),

@@ -1,7 +1,5 @@
 package dev.lockstep.fabric.frontend;
 
-import dev.lockstep.api.Invoker;
-import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.ledger.Ledger;
@@ -61,7 +59,6 @@ final class ChannelCatalog implements AutoCloseable {
   }
 
   private final Frontend.Settings settings;
-  private final Invoker group;
   private final ConsortiumClient client;
   private final NodeLinks links;
   private final Owner owner;
@@ -78,12 +75,12 @@ final class ChannelCatalog implements AutoCloseable {
   private Directory directory = Directory.EMPTY;
   private boolean looked;
 
-  ChannelCatalog(Frontend.Settings settings, Invoker group, NodeLinks links, Owner owner) {
+  ChannelCatalog(
+      Frontend.Settings settings, ConsortiumClient client, NodeLinks links, Owner owner) {
     this.settings = settings;
-    this.group = group;
     this.links = links;
     this.owner = owner;
-    client = new ConsortiumClient(group, settings.cluster().clusterDigest());
+    this.client = client;
     history = new History(settings.data());
     ThreadFactory threads =
         task -> {
@@ -134,9 +131,9 @@ final class ChannelCatalog implements AutoCloseable {
 
   /** Whether a channel waits to be resumed after a restore. */
   CompletableFuture<Boolean> isAnyPaused() {
-    return settings.cluster().restored().isEmpty() || settings.rules() == RulesVersion.V1
+    return settings.cluster().restored().isEmpty()
         ? CompletableFuture.completedFuture(false)
-        : group.invokeOrderedAsync(Commands.paused()).thenApply(names -> names.length > 0);
+        : client.isAnyPaused();
   }
 
   /** Asks the group, unless a question that has not been sent yet is queued already. */
@@ -160,7 +157,7 @@ final class ChannelCatalog implements AutoCloseable {
       List<Commands.ChannelHeight> heights = client.heights();
       ofGroup = heights;
       heights.forEach(each -> owner.onGroupHeight(each.channel(), each.height()));
-      directory = settings.rules() == RulesVersion.V1 ? Directory.EMPTY : client.directory();
+      directory = client.directory();
       links.update(directory);
       owner.onNodesKnown();
       noteRemovals();
@@ -230,10 +227,7 @@ final class ChannelCatalog implements AutoCloseable {
   private byte[] genesis(String id) throws IOException {
     byte[] genesis = settings.genesis().get(id);
     if (genesis == null) {
-      genesis = group.invokeUnordered(Commands.genesis(id, RulesVersion.V1));
-    }
-    if (genesis.length == 0) { // version 1 answers nothing when the read is ordered
-      genesis = group.invokeUnordered(Commands.genesis(id));
+      genesis = client.genesis(id);
     }
     if (genesis.length == 0) {
       throw new IOException("the group has no genesis block of channel " + id);

@@ -14,6 +14,7 @@ import dev.lockstep.fabric.follow.ChainFollower;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.node.Commands.Verdict;
+import dev.lockstep.fabric.node.ConsortiumClient;
 import dev.lockstep.fabric.node.KnownEnvelopes;
 import dev.lockstep.fabric.rpc.NodeLinks;
 import dev.lockstep.protocol.bytes.Digest;
@@ -31,6 +32,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,7 +74,7 @@ public final class Frontend implements AutoCloseable {
    * @param views how the group was seen to change
    * @param nodes until the group's directory names them; the first one is asked for whole blocks
    *     first
-   * @param rules the newest version that all nodes can execute
+   * @param rules the version until the group records one
    * @param data the folder for its chains
    * @param listen where it listens; port 0 for any free one
    * @param tlsCertificate PEM; null, with the key, if nothing is protected
@@ -126,13 +128,19 @@ public final class Frontend implements AutoCloseable {
               MOST_STREAMS);
       deliver.reportTo(metrics);
       links = new NodeLinks(cluster, settings.client, settings.identity, settings.nodes, -1);
-      catalog = new ChannelCatalog(settings, proxy, links, new Chains());
+      Supplier<RulesVersion> rules = () -> RulesVersion.inForce(proxy.view(), settings.rules);
+      catalog =
+          new ChannelCatalog(
+              settings,
+              new ConsortiumClient(proxy, cluster.clusterDigest(), rules),
+              links,
+              new Chains());
       Orders orders =
           new Orders(
               this::servedOrNull,
               catalog::isComing,
               new SignatureChecks(executor),
-              new Submitter(proxy, cluster.limits().requestBytes(), settings.rules),
+              new Submitter(proxy, cluster.limits().requestBytes(), rules),
               settings.identity,
               () -> links.nodes().signers(),
               envelopes);

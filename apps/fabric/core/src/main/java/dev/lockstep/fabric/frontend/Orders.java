@@ -3,7 +3,6 @@ package dev.lockstep.fabric.frontend;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.fabric.RefusedException;
-import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.broadcast.BroadcastRules;
 import dev.lockstep.fabric.broadcast.BroadcastVerdict;
 import dev.lockstep.fabric.broadcast.NodeRules;
@@ -117,14 +116,13 @@ final class Orders {
           : refused(verdict.status(), verdict.info());
     }
     ChannelConfig config = seen.get(verdict.channelId());
-    RulesVersion rules = BroadcastRules.rulesNeeded(envelope, config);
     if (verdict.proposalOrNull() == null) {
       // If the nodes forbid it, they have a newer configuration, which may be one of maintenance.
       return submitter
-          .submit(bytes, rules, false)
+          .submit(bytes, false)
           .thenCompose(
               ordered ->
-                  ordered.status() == Status.FORBIDDEN && !ordered.equals(Submitter.NOT_UPGRADED)
+                  ordered.status() == Status.FORBIDDEN
                       ? again(
                           bytes,
                           envelope,
@@ -148,7 +146,7 @@ final class Orders {
     }
     Envelope wrapped = ConfigEnvelopes.wrap(verdict.proposalOrNull(), identity, Instant.now());
     return submitter
-        .submit(wrapped.toByteString(), rules, true)
+        .submit(wrapped.toByteString(), true)
         .thenCompose(
             ordered -> {
               FrontendChannel channel = channels.apply(verdict.channelId());

@@ -1,8 +1,6 @@
 package dev.lockstep.fabric.frontend;
 
 import com.google.protobuf.ByteString;
-import dev.lockstep.api.DiskFullException;
-import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.node.Commands;
@@ -10,10 +8,9 @@ import dev.lockstep.fabric.node.Commands.Verdict;
 import dev.lockstep.services.command.RefusedException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import org.hyperledger.fabric.protos.common.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,14 +35,8 @@ final class Submitter {
   private static final int COMMAND_BYTES = 512 << 10;
   private static final int REQUEST_OVERHEAD_BYTES = 1024;
 
-  static final Verdict NOT_UPGRADED =
-      new Verdict(
-          Status.FORBIDDEN,
-          "the ordering nodes refused the message, which needs 'rules: 2' in their fabric.yaml",
-          -1);
-
   private final Invoker group;
-  private final RulesVersion newest;
+  private final Supplier<RulesVersion> rules;
   private final int requestBytes;
   private final int commandBytes;
 
@@ -54,21 +45,16 @@ final class Submitter {
 
   private int underWay;
 
-  /** Whether the nodes admitted the last command of version 2. */
-  private boolean upgraded;
-
   /** A configuration travels alone, because nodes refuse a command as a whole. */
   private record Waiting(
-      ByteString envelope,
-      RulesVersion rules,
-      boolean isConfig,
-      CompletableFuture<Verdict> verdict) {}
+      ByteString envelope, boolean isConfig, CompletableFuture<Verdict> verdict) {}
 
   /**
    * @param requestBytes the group's limit for one request
+   * @param rules the version in force
    */
-  Submitter(Invoker group, int requestBytes, RulesVersion newest) {
-    this.newest = newest;
+  Submitter(Invoker group, int requestBytes, Supplier<RulesVersion> rules) {
+    this.rules = rules;
     this.group = group;
     this.requestBytes = requestBytes;
     this.commandBytes = Math.min(COMMAND_BYTES, requestBytes - REQUEST_OVERHEAD_BYTES);
@@ -77,10 +63,9 @@ final class Submitter {
   /**
    * Has an envelope ordered.
    *
-   * @param rules the oldest version that accepts it
    * @return the verdict of the group; SERVICE_UNAVAILABLE if there is none. Never fails
    */
-  CompletableFuture<Verdict> submit(ByteString envelope, RulesVersion rules, boolean isConfig) {
+  CompletableFuture<Verdict> submit(ByteString envelope, boolean isConfig) {
     if (envelope.size() > requestBytes - REQUEST_OVERHEAD_BYTES) {
       String info =
           String.format(
@@ -89,12 +74,7 @@ final class Submitter {
               envelope.size(), requestBytes - REQUEST_OVERHEAD_BYTES);
       return CompletableFuture.completedFuture(new Verdict(Status.BAD_REQUEST, info, -1));
     }
-    Waiting waiting =
-        new Waiting(
-            envelope,
-            isConfig && newest.includes(RulesVersion.V3) ? newest : rules,
-            isConfig,
-            new CompletableFuture<>());
+    Waiting waiting = new Waiting(envelope, isConfig, new CompletableFuture<>());
     synchronized (queue) {
       queue.add(waiting);
     }
@@ -114,7 +94,7 @@ final class Submitter {
         byte[] bytes = Commands.submit(command.stream().map(Waiting::envelope).toList());
         // Called in here, so that no other thread's command overtakes this one.
         group
-            .invokeOrderedAsync(Commands.withRules(rulesOf(command), bytes))
+            .invokeOrderedAsync(Commands.withRules(rules.get(), bytes))
             .whenComplete((reply, failure) -> onReply(command, reply, failure));
       }
     }
@@ -133,28 +113,15 @@ final class Submitter {
     return command;
   }
 
-  private boolean mayShare(Waiting first, Waiting other) {
-    return !first.isConfig && !other.isConfig && (upgraded || first.rules == other.rules);
-  }
-
-  private static RulesVersion rulesOf(List<Waiting> command) {
-    return Collections.max(command.stream().map(Waiting::rules).toList());
+  private static boolean mayShare(Waiting first, Waiting other) {
+    return !first.isConfig && !other.isConfig;
   }
 
   private void onReply(List<Waiting> command, byte[] reply, Throwable failure) {
-    boolean needsV2 = rulesOf(command) == RulesVersion.V2;
     synchronized (queue) {
       underWay--;
-      if (needsV2) {
-        upgraded = failure == null;
-      }
     }
     if (failure != null) {
-      if (needsV2 && isRefusal(failure)) {
-        command.stream()
-            .filter(each -> each.rules == RulesVersion.V2)
-            .forEach(each -> each.verdict.complete(NOT_UPGRADED));
-      }
       fail(command, failure.getMessage());
     } else {
       try {
@@ -168,13 +135,6 @@ final class Submitter {
       }
     }
     send();
-  }
-
-  private static boolean isRefusal(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause instanceof InvocationException refused
-        && !(refused instanceof DiskFullException)
-        && refused.outcome() == InvocationException.Outcome.REFUSED;
   }
 
   private static void fail(List<Waiting> command, String reason) {

@@ -2,6 +2,7 @@ package dev.lockstep.fabric.msp;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.lockstep.fabric.OrderingRule;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
 import java.security.cert.X509Certificate;
@@ -81,7 +82,7 @@ public final class MspManager {
     if (member == null) {
       return null;
     }
-    return (rules == RulesVersion.V1 ? member.signsInV1 : member.signsInV2)
+    return (OrderingRule.SIGNERS_OF_PEERS.holdsUnder(rules) ? member.signsInV2 : member.signsInV1)
         ? member.identity
         : null;
   }

@@ -10,6 +10,7 @@ import dev.lockstep.fabric.config.ConfigUpdates;
 import dev.lockstep.fabric.follow.NodeIdentity;
 import dev.lockstep.fabric.msp.Identity;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.services.command.ByteReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -34,7 +35,6 @@ final class Admission implements RequestVerifier {
 
   private final Function<String, @Nullable RulesAtConfig> channels;
   private final KnownEnvelopes known;
-  private volatile RulesVersion newest = RulesVersion.V1;
   private volatile Supplier<List<NodeIdentity>> nodes = List::of;
 
   /**
@@ -47,19 +47,15 @@ final class Admission implements RequestVerifier {
   }
 
   /** See {@link OrderingService#admit}. */
-  void configure(RulesVersion newest, Supplier<List<NodeIdentity>> nodes) {
+  void configure(Supplier<List<NodeIdentity>> nodes) {
     this.nodes = nodes;
-    this.newest = newest;
   }
 
   @Override
   public boolean isValid(UUID client, byte[] command) {
     try {
-      Commands.Opened opened = Commands.open(command);
-      if (opened.rules().compareTo(newest) > 0) {
-        return false;
-      }
-      return opened.in().u8() != Commands.SUBMIT || admits(Commands.readSubmissions(opened.in()));
+      ByteReader in = Commands.open(command).in();
+      return in.u8() != Commands.SUBMIT || admits(Commands.readSubmissions(in));
     } catch (RefusedException | dev.lockstep.services.command.RefusedException e) {
       LOG.debug("a command of client {} is not admitted: {}", client, e.getMessage());
       return false;

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,9 +31,7 @@ final class BatchTimer implements AutoCloseable {
   private boolean scheduled;
   private long nextLookNanos;
   private boolean asking;
-  private RulesVersion rules = RulesVersion.V1;
-  private boolean lastFailed;
-
+  private Supplier<RulesVersion> rules;
   private boolean closed;
 
   BatchTimer(int self, int nodes, ScheduledExecutorService executor) {
@@ -46,10 +45,10 @@ final class BatchTimer implements AutoCloseable {
    * again what it executed before.
    *
    * @param group with an identity of this node's own
-   * @param newest the newest version of the rules that all nodes can execute
+   * @param rules the version in force
    */
-  synchronized void start(Invoker group, RulesVersion newest) {
-    rules = newest;
+  synchronized void start(Invoker group, Supplier<RulesVersion> rules) {
+    this.rules = rules;
     groupOrNull = group;
     if (!dueNanos.isEmpty()) {
       schedule(0);
@@ -97,10 +96,7 @@ final class BatchTimer implements AutoCloseable {
       return;
     }
     asking = true;
-    // While the nodes switch their rules one by one, the others may refuse the newest.
-    groupOrNull
-        .invokeOrderedAsync(lastFailed ? Commands.tick() : Commands.tick(rules))
-        .whenComplete(this::onAnswer);
+    groupOrNull.invokeOrderedAsync(Commands.tick(rules.get())).whenComplete(this::onAnswer);
   }
 
   /** What was due is cut now, unless the group's time is behind ours, or nobody answered. */
@@ -109,7 +105,6 @@ final class BatchTimer implements AutoCloseable {
       LOG.debug("node {}: nobody looked for overdue batches: {}", self, failure.toString());
     }
     asking = false;
-    lastFailed = failure != null && !lastFailed;
     schedule(STAGGER_MICROS / 4);
   }
 

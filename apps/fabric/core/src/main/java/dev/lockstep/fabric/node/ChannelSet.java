@@ -2,7 +2,9 @@ package dev.lockstep.fabric.node;
 
 import com.google.protobuf.ByteString;
 import dev.lockstep.api.Snapshot;
+import dev.lockstep.fabric.OrderingRule;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RestoreRule;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.consortium.Consortium;
@@ -22,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
 import org.jspecify.annotations.NullMarked;
@@ -55,7 +58,7 @@ final class ChannelSet implements Consortium.Channels {
   private volatile Directory verifiedDirectory = Directory.EMPTY;
 
   /** The version of this node's ticks, which decides when the listener should ask for one. */
-  private volatile RulesVersion ticks = RulesVersion.V1;
+  private volatile Supplier<RulesVersion> ticks = () -> RulesVersion.CURRENT;
 
   ChannelSet(Map<String, Block> genesis, Founders founders, OrderingService.Listener listener)
       throws RefusedException {
@@ -110,7 +113,7 @@ final class ChannelSet implements Consortium.Channels {
 
   // ---- blocks -------------------------------------------------------------------------------
 
-  void tickBy(RulesVersion version) {
+  void tickBy(Supplier<RulesVersion> version) {
     ticks = version;
   }
 
@@ -125,7 +128,8 @@ final class ChannelSet implements Consortium.Channels {
     }
     if (verified && begins && !channel.cutter.isEmpty()) {
       long passed = Math.abs(nowMicros - channel.cutter.firstMicros());
-      listener.onWaiting(channel.id(), channel.rules.batchTimeoutMicros(ticks) - passed, leader);
+      listener.onWaiting(
+          channel.id(), channel.rules.batchTimeoutMicros(ticks.get()) - passed, leader);
     }
   }
 
@@ -154,7 +158,7 @@ final class ChannelSet implements Consortium.Channels {
             .filter(each -> each.cutter.isEmpty() && each.cutter.firstMicros() != 0)
             .toList();
     submissions.run();
-    paced.forEach(channel -> cutIfOverdue(channel, nowMicros, RulesVersion.V4));
+    paced.forEach(channel -> cutIfOverdue(channel, nowMicros, OrderingRule.BATCH_INTERVAL.since()));
   }
 
   private void cutIfOverdue(ChannelState channel, long nowMicros, RulesVersion version) {
@@ -163,7 +167,8 @@ final class ChannelSet implements Consortium.Channels {
         && Math.abs(nowMicros - channel.cutter.firstMicros())
             >= channel.rules.batchTimeoutMicros(version)) {
       cut(channel);
-      if (version.includes(RulesVersion.V4) && channel.rules.config().hasBatchInterval()) {
+      if (OrderingRule.BATCH_INTERVAL.holdsUnder(version)
+          && channel.rules.config().hasBatchInterval()) {
         channel.cutter.startTimer(nowMicros); // SmartBFT's interval runs from its last batch too
       }
     }
@@ -288,7 +293,7 @@ final class ChannelSet implements Consortium.Channels {
       pause = new RestorePause(restore.instance(), List.copyOf(channels.keySet()));
       consortium.forgetResumptions();
       View view = restore.view();
-      if (view != null && view.serviceVersion() >= OrderingService.VIEW_FOLLOWING_VERSION) {
+      if (view != null && RestoreRule.NODES_FOLLOW_VIEW.holdsUnder(view.serviceVersion())) {
         consortium.follow(view);
       }
       reportDirectory();
@@ -395,7 +400,7 @@ final class ChannelSet implements Consortium.Channels {
         served.stream().map(state -> new ChannelTip(state.id(), state.newest)).toList());
     for (ChannelState state : served) {
       if (!state.cutter.isEmpty() && !pause.holds(state.id())) {
-        listener.onWaiting(state.id(), state.rules.batchTimeoutMicros(ticks), 0);
+        listener.onWaiting(state.id(), state.rules.batchTimeoutMicros(ticks.get()), 0);
       }
     }
   }

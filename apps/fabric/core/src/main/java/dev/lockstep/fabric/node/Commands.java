@@ -25,8 +25,8 @@ import org.hyperledger.fabric.protos.common.Status;
  *                                                 i64 configuration sequence, i32 waiting messages
  * </pre>
  *
- * <p>A command for version N of the rules, from 2, has u8 1, i32 -N in front. Earlier releases take
- * that for a malformed SUBMIT and do not admit it, so their logs hold none.
+ * <p>A command for version N of the rules, from 2, has u8 1, i32 -N in front. No well-formed
+ * command of version 1 begins like that.
  */
 public final class Commands {
   static final int SUBMIT = 1;
@@ -35,7 +35,7 @@ public final class Commands {
   static final int JOIN = 4;
   static final int GENESIS = 5;
 
-  // Only in version 2 of the rules.
+  // Only with OrderingRule.CONSORTIUM.
   static final int PROPOSE = 16;
   static final int DIRECTORY = 17;
   static final int OBSTACLES = 18;
@@ -87,22 +87,22 @@ public final class Commands {
 
   /** The same command, to be executed by this version of the rules. */
   public static byte[] withRules(RulesVersion rules, byte[] command) {
-    if (rules == RulesVersion.V1) {
-      return command;
-    }
     byte[] prefix = prefix(rules);
     return ByteBuffer.allocate(prefix.length + command.length).put(prefix).put(command).array();
   }
 
   private static byte[] prefix(RulesVersion rules) {
-    return new ByteWriter().u8(SUBMIT).i32(-rules.number()).toByteArray();
+    return rules.hasPrefix()
+        ? new ByteWriter().u8(SUBMIT).i32(-rules.number()).toByteArray()
+        : new byte[0];
   }
 
   static Opened open(byte[] command) throws RefusedException {
     ByteReader in = new ByteReader(command);
-    for (RulesVersion rules : List.of(RulesVersion.V2, RulesVersion.V3, RulesVersion.V4)) {
+    for (RulesVersion rules : RulesVersion.values()) {
       byte[] prefix = prefix(rules);
-      if (command.length >= prefix.length
+      if (rules.hasPrefix()
+          && command.length >= prefix.length
           && Arrays.equals(command, 0, prefix.length, prefix, 0, prefix.length)) {
         in.u8();
         in.i32();
@@ -124,9 +124,9 @@ public final class Commands {
     return new byte[] {TICK};
   }
 
-  /** The same for nodes with these rules, which decide when a batch is due. */
-  static byte[] tick(RulesVersion newest) {
-    return newest.includes(RulesVersion.V4) ? withRules(RulesVersion.V4, tick()) : tick();
+  /** The same under these rules, which decide when a batch is due. */
+  static byte[] tick(RulesVersion rules) {
+    return withRules(rules, tick());
   }
 
   /** The query for the heights of all channels. */
@@ -146,14 +146,6 @@ public final class Commands {
   /**
    * The query for the genesis block of a channel that was added; the answer is empty for others.
    */
-  public static byte[] genesis(String channel) {
-    return genesis(channel, RulesVersion.V2);
-  }
-
-  /**
-   * The same by a given version of the rules. In version 1 the answer is also empty if the query is
-   * ordered. That cannot change, because replies are part of the replicated state.
-   */
   public static byte[] genesis(String channel, RulesVersion rules) {
     return withRules(rules, new ByteWriter().u8(GENESIS).text(channel).toByteArray());
   }
@@ -164,18 +156,18 @@ public final class Commands {
   }
 
   /** The query for the consortium's {@code Directory}. */
-  static byte[] directory() {
-    return withRules(RulesVersion.V2, new byte[] {DIRECTORY});
+  static byte[] directory(RulesVersion rules) {
+    return withRules(rules, new byte[] {DIRECTORY});
   }
 
   /** The query for the channels that keep a change of nodes from completing. */
-  static byte[] obstacles() {
-    return withRules(RulesVersion.V2, new byte[] {OBSTACLES});
+  static byte[] obstacles(RulesVersion rules) {
+    return withRules(rules, new byte[] {OBSTACLES});
   }
 
   /** The query for the channels that a restore has paused. The answer has one name on each line. */
-  public static byte[] paused() {
-    return withRules(RulesVersion.V2, new byte[] {PAUSED});
+  public static byte[] paused(RulesVersion rules) {
+    return withRules(rules, new byte[] {PAUSED});
   }
 
   static byte[] obstacles(Map<String, String> reasons) {
@@ -217,7 +209,7 @@ public final class Commands {
     List<byte[]> submissions = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       submissions.add(in.bytes(MOST_ENVELOPE_BYTES));
-      in.bytes(MOST_HINT_BYTES); // unused; frontends of earlier releases fill it
+      in.bytes(MOST_HINT_BYTES); // unused, but filled in stored logs
     }
     in.end();
     return submissions;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.crypto.ReplicaSigner;
+import dev.lockstep.fabric.OrderingRule;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.consortium.Outcome;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.hyperledger.fabric.protos.common.Envelope;
 import org.jspecify.annotations.NullMarked;
 
@@ -28,41 +30,44 @@ import org.jspecify.annotations.NullMarked;
  * IOException} with one sentence if the group gives no usable answer. Thread-safe.
  *
  * @param cluster the cluster's digest
- * @param rules the newest version that all nodes can execute
+ * @param rules the version in force
  */
 @NullMarked
-public record ConsortiumClient(Invoker group, Digest cluster, RulesVersion rules) {
+public record ConsortiumClient(Invoker group, Digest cluster, Supplier<RulesVersion> rules) {
   private static final int ATTEMPTS = 5;
   private static final int REGISTRATION_POLLS = 50;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
-  /** For a caller that only reads, or whose nodes have version 2 of the rules. */
-  public ConsortiumClient(Invoker group, Digest cluster) {
-    this(group, cluster, RulesVersion.V2);
-  }
 
   @FunctionalInterface
   private interface Decoder<T> {
     T decode(byte[] reply) throws RefusedException;
   }
 
+  /** Empty while the rules have no consortium. */
   public Directory directory() throws IOException {
-    return await(group.invokeUnorderedAsync(Commands.directory()), Directory::decode);
+    if (!holds(OrderingRule.CONSORTIUM)) {
+      return Directory.EMPTY;
+    }
+    return await(group.invokeUnorderedAsync(Commands.directory(rules.get())), Directory::decode);
   }
 
   /** The channels that are served. */
   public List<Commands.ChannelHeight> heights() throws IOException {
-    return await(group.invokeUnorderedAsync(Commands.heights()), Commands::readHeights);
+    return await(
+        group.invokeUnorderedAsync(Commands.withRules(rules.get(), Commands.heights())),
+        Commands::readHeights);
   }
 
   /** The configuration block with which a channel was added; empty for an initial one. */
   public byte[] genesis(String channel) throws IOException {
-    return await(group.invokeUnorderedAsync(Commands.genesis(channel)), reply -> reply);
+    return await(
+        group.invokeUnorderedAsync(Commands.genesis(channel, rules.get())), reply -> reply);
   }
 
   /** For each channel that keeps a change of nodes from completing, the reason. */
   public Map<String, String> obstacles() throws IOException {
-    return await(group.invokeUnorderedAsync(Commands.obstacles()), Commands::readObstacles);
+    return await(
+        group.invokeUnorderedAsync(Commands.obstacles(rules.get())), Commands::readObstacles);
   }
 
   /**
@@ -71,8 +76,18 @@ public record ConsortiumClient(Invoker group, Digest cluster, RulesVersion rules
    */
   public List<String> paused() throws IOException {
     return await(
-        group.invokeOrderedAsync(Commands.paused()),
+        group.invokeOrderedAsync(Commands.paused(rules.get())),
         reply -> new String(reply, UTF_8).lines().toList());
+  }
+
+  /** Whether {@link #paused} names a channel. Does not block. */
+  public CompletableFuture<Boolean> isAnyPaused() {
+    if (!holds(OrderingRule.CONSORTIUM)) {
+      return CompletableFuture.completedFuture(false);
+    }
+    return group
+        .invokeOrderedAsync(Commands.paused(rules.get()))
+        .thenApply(names -> names.length > 0);
   }
 
   /** Submits one admin's request to add a channel. */
@@ -80,16 +95,17 @@ public record ConsortiumClient(Invoker group, Digest cluster, RulesVersion rules
     awaitRegistrations();
     byte[] command = Commands.join(request.toByteString());
     return await(
-        group.invokeOrderedAsync(Commands.withRules(rulesOr(RulesVersion.V1), command)),
+        group.invokeOrderedAsync(Commands.withRules(rules.get(), command)),
         reply -> Commands.readVerdicts(reply, 1).get(0));
   }
 
   /** Signs a proposal as a node, and has it executed. */
   public Outcome propose(int node, ReplicaCredentials credentials, Proposal proposal)
       throws IOException {
-    boolean checksOutsiders =
-        proposal instanceof Proposal.AddChannel || proposal instanceof Proposal.CancelChange;
-    RulesVersion version = checksOutsiders ? rulesOr(RulesVersion.V2) : RulesVersion.V2;
+    if (!holds(OrderingRule.CONSORTIUM)) {
+      throw new IOException(
+          "the service's ordering rules have no approvals; see 'lockstep upgrade'");
+    }
     if (proposal instanceof Proposal.AddChannel) {
       awaitRegistrations();
     }
@@ -99,22 +115,23 @@ public record ConsortiumClient(Invoker group, Digest cluster, RulesVersion rules
       SignedProposal signed =
           SignedProposal.of(cluster, node, serial, proposal, new ReplicaSigner(credentials));
       Outcome outcome =
-          await(group.invokeOrderedAsync(Commands.propose(signed, version)), Outcome::decode);
+          await(group.invokeOrderedAsync(Commands.propose(signed, rules.get())), Outcome::decode);
       if (outcome.kind() != Outcome.Kind.STALE || attempt == ATTEMPTS) {
         return outcome;
       }
     }
   }
 
-  private RulesVersion rulesOr(RulesVersion earlier) {
-    return rules.includes(RulesVersion.V4) ? rules : earlier;
+  /** Whether the rules in force have it. */
+  boolean holds(OrderingRule rule) {
+    return rule.holdsUnder(rules.get());
   }
 
   /**
    * A channel needs the organisations of all nodes, which register soon after their first start.
    */
   private void awaitRegistrations() throws IOException {
-    for (int poll = 0; rules.includes(RulesVersion.V4) && poll < REGISTRATION_POLLS; poll++) {
+    for (int poll = 0; holds(OrderingRule.NO_OUTSIDERS) && poll < REGISTRATION_POLLS; poll++) {
       List<Directory.Node> nodes = directory().present();
       if (!nodes.isEmpty() && nodes.stream().allMatch(node -> node.record() != null)) {
         return;

@@ -34,7 +34,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
 
@@ -59,7 +59,7 @@ public final class FabricNode implements AutoCloseable {
   private volatile NodeLinks links;
   private volatile ServiceProxy proxy;
   private volatile Membership membership;
-  private volatile RulesVersion rules;
+  private volatile ConsortiumClient consortium;
   private boolean closed;
 
   /**
@@ -191,34 +191,36 @@ public final class FabricNode implements AutoCloseable {
    * @param cluster as its clients see it
    * @param client of the group, with an identity of this node's own
    * @param configured the nodes until the group's directory names them
-   * @param rules the newest version that all nodes can execute
-   * @param record what this node registers; not before version 2 of the rules
+   * @param configuredRules the version until the group records one
+   * @param record what this node registers
    */
   public synchronized void start(
       ClusterConfig cluster,
       ClientCredentials client,
       NodeSet configured,
-      RulesVersion rules,
+      RulesVersion configuredRules,
       NodeRecord record) {
-    this.rules = rules;
     links = new NodeLinks(cluster, client, settings.identity, configured, id);
     channels.start(links);
     proxy = ServiceProxy.builder(cluster, client).views(settings.views).build();
-    if (rules.includes(RulesVersion.V3)) {
-      readers.allow(this::nodesInView);
-    } else {
-      readers.allowAll();
-    }
-    service.admit(rules, () -> links.nodes().signers());
+    Supplier<RulesVersion> rules = () -> RulesVersion.inForce(proxy.view(), configuredRules);
+    consortium = new ConsortiumClient(proxy, cluster.clusterDigest(), rules);
+    readers.allow(this::nodesInView);
+    service.admit(() -> links.nodes().signers());
+    service.tickBy(rules);
     timers.start(proxy, rules);
-    if (rules != RulesVersion.V1) {
-      Predicate<Directory.Node> mayFollow =
-          rules.includes(RulesVersion.V4) ? service::isKnownToAll : node -> true;
-      membership =
-          new Membership(
-              id, cluster, settings.credentials, record, channels, links, proxy, mayFollow);
-      membership.start();
-    }
+    membership =
+        new Membership(
+            id,
+            cluster,
+            settings.credentials,
+            record,
+            channels,
+            links,
+            proxy,
+            consortium,
+            service::isKnownToAll);
+    membership.start();
   }
 
   /**
@@ -262,12 +264,7 @@ public final class FabricNode implements AutoCloseable {
 
   /** A client of the group with this node's identity. After the start. */
   public ConsortiumClient consortium() {
-    return new ConsortiumClient(proxy, settings.cluster.clusterDigest(), rules);
-  }
-
-  /** Asks the group for its directory. After the start. */
-  public Directory directoryOfGroup() throws IOException {
-    return rules == RulesVersion.V1 ? Directory.EMPTY : consortium().directory();
+    return consortium;
   }
 
   /** See {@link KeptChains#requireContinued}. After the start. */
@@ -277,17 +274,7 @@ public final class FabricNode implements AutoCloseable {
 
   /** Approves a proposal as this node. After the start. */
   public Outcome propose(Proposal proposal) throws IOException {
-    requireConsortium(rules);
     return consortium().propose(id, settings.credentials, proposal);
-  }
-
-  /** Refuses proposals while nodes of an earlier release may be in the group. */
-  public static void requireConsortium(RulesVersion rules) throws IOException {
-    if (rules == RulesVersion.V1) {
-      throw new IOException(
-          "this needs 'rules: 2' in fabric.yaml; set it on all machines once all nodes run this"
-              + " release, and restart them one by one");
-    }
   }
 
   /** Stores what is ordered here, and ends. */

@@ -5,6 +5,7 @@ import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.crypto.ReplicaCredentials;
+import dev.lockstep.fabric.OrderingRule;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.consortium.NodeRecord;
 import dev.lockstep.fabric.consortium.Outcome;
@@ -27,6 +28,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -36,8 +38,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a node does for the consortium without its operator. It registers its certificates, reports
- * that it has caught up after joining, and has the replicas' view follow the directory. It sends
- * nothing while none of these is due.
+ * that it has caught up after joining, has the replicas' view follow the directory, and switches
+ * the group to the newest rules. It sends nothing while none of these is due.
  */
 @NullMarked
 final class Membership implements AutoCloseable {
@@ -62,6 +64,9 @@ final class Membership implements AutoCloseable {
   /** The heights that a joining node must reach; asked for once, since they keep growing. */
   private @Nullable List<Commands.ChannelHeight> goal;
 
+  /** The nodes that said in the last step that they have the newest rules. */
+  private volatile Set<Integer> able = Set.of();
+
   private String lastProblem = "";
   private boolean pauseBegun;
 
@@ -73,6 +78,7 @@ final class Membership implements AutoCloseable {
       NodeChannels channels,
       NodeLinks links,
       ServiceProxy proxy,
+      ConsortiumClient client,
       Predicate<Directory.Node> mayFollow) {
     this.mayFollow = mayFollow;
     this.id = id;
@@ -81,7 +87,7 @@ final class Membership implements AutoCloseable {
     this.record = record;
     this.channels = channels;
     this.links = links;
-    client = new ConsortiumClient(proxy, cluster.clusterDigest());
+    this.client = client;
     manager = new GroupManager(cluster, proxy, List.of(new ManagerKey(credentials.signingKey())));
     thread =
         Executors.newSingleThreadScheduledExecutor(
@@ -102,16 +108,18 @@ final class Membership implements AutoCloseable {
         client.paused(); // so that an idle group reports its pause too
         pauseBegun = true;
       }
-      if (nextChange() != null) {
-        changeView();
-      }
-      if (mustRegister(channels.directory()) && mustRegister(client.directory())) {
+      changeView(this::nextChange);
+      if (client.holds(OrderingRule.CONSORTIUM)
+          && mustRegister(channels.directory())
+          && mustRegister(client.directory())) {
         propose(new Proposal.Register(record));
       }
       Directory.Node self = channels.directory().nodes().get(id);
       if (self != null && self.role() == Directory.Role.JOINING && hasCaughtUp()) {
         propose(new Proposal.Ready());
       }
+      able = askForRules();
+      changeView(this::rulesSwitch);
     } catch (IOException | TimeoutException | RuntimeException e) {
       // Usual while the group is starting, or when another node made the same change first.
       if (!e.toString().equals(lastProblem) && !thread.isShutdown()) {
@@ -169,9 +177,32 @@ final class Membership implements AutoCloseable {
     return ViewPlan.next(waits ? directory.withoutJoiner() : directory, view, past);
   }
 
-  private void changeView() throws InterruptedException, TimeoutException {
+  /** Asks anew each time, because a node may return to its earlier release until the switch. */
+  private Set<Integer> askForRules() {
+    View view = manager.view();
+    if (view.hasNewestRules()
+        || !view.managers().keys().contains(credentials.signingPublicKey().raw())) {
+      return Set.of();
+    }
+    return Stream.concat(
+            Stream.of(id),
+            links.sources().stream()
+                .takeWhile(GrpcNodeSource::hasNewestRules)
+                .map(GrpcNodeSource::node))
+        .collect(Collectors.toSet());
+  }
+
+  private @Nullable ViewChange rulesSwitch() {
+    return ViewPlan.rulesSwitch(channels.directory(), manager.view(), able);
+  }
+
+  private void changeView(Supplier<@Nullable ViewChange> due)
+      throws InterruptedException, TimeoutException {
+    if (due.get() == null) {
+      return;
+    }
     View base = manager.refresh(STEP_SECONDS);
-    ViewChange change = nextChange();
+    ViewChange change = due.get();
     if (change != null && base.contains(id)) {
       View now = manager.change(any -> change, this::collectApprovals, STEP_SECONDS);
       LOG.info("node {}: the group is in view {}", id, now.id());
@@ -203,14 +234,15 @@ final class Membership implements AutoCloseable {
     return Statements.viewChange(cluster.domains().now(), change.hash());
   }
 
-  /** This node's signature if the statement is that of the change it would make, else nothing. */
+  /** This node's signature if the statement is that of a change it would make, else nothing. */
   byte[] approve(byte[] statement) {
-    ViewChange change = nextChange();
-    if (change == null || !Arrays.equals(statement, statement(change))) {
-      return new byte[0];
+    for (ViewChange change : Arrays.asList(nextChange(), rulesSwitch())) {
+      if (change != null && Arrays.equals(statement, statement(change))) {
+        List<Signed> own = manager.approvals(change);
+        return own.isEmpty() ? new byte[0] : own.get(0).signature().array();
+      }
     }
-    List<Signed> own = manager.approvals(change);
-    return own.isEmpty() ? new byte[0] : own.get(0).signature().array();
+    return new byte[0];
   }
 
   @Override

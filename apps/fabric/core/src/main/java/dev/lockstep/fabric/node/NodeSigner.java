@@ -13,8 +13,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Signs the blocks of one channel for a node. The signature carries the node's certificate, which
- * frontends of all releases understand. If a BFT channel names another certificate for the node's
- * key, peers would not count that signature, so it carries the consenter number instead.
+ * all frontends understand. If a BFT channel names another certificate for the node's key, peers
+ * would not count that signature, so it carries the consenter number instead.
  */
 @NullMarked
 final class NodeSigner {

@@ -12,7 +12,9 @@ import dev.lockstep.api.ServiceCondition;
 import dev.lockstep.api.ServiceHealth;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.api.VersionedService;
+import dev.lockstep.fabric.OrderingRule;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RestoreRule;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.consortium.ChannelFit;
@@ -35,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
 import org.hyperledger.fabric.protos.common.Status;
@@ -53,13 +56,8 @@ import org.hyperledger.fabric.protos.msp.SerializedIdentity;
  */
 public final class OrderingService
     implements Service, RequestVerifier, VersionedService, ServiceHealth, DiskReserve {
-  /**
-   * The service version from which a restore pauses the channels. Only a restore switches to it.
-   */
-  public static final int PAUSING_VERSION = 2;
-
-  /** The service version from which a restore gives the directory the nodes of its view. */
-  public static final int VIEW_FOLLOWING_VERSION = 3;
+  /** The newest version of the service; see {@link RestoreRule}. */
+  public static final int VERSION = 3;
 
   private static final String PAUSED =
       " is paused after a restore, until its operators run 'lockstep fabric resume'";
@@ -144,14 +142,14 @@ public final class OrderingService
   /** Acknowledged messages still get their block, and operators their status. */
   @Override
   public boolean mayUseReserve(byte[] command) {
-    return Arrays.equals(command, Commands.tick())
-        || Arrays.equals(command, Commands.tick(RulesVersion.V4))
-        || Arrays.equals(command, Commands.paused());
+    return Arrays.stream(RulesVersion.values())
+        .flatMap(rules -> Stream.of(Commands.tick(rules), Commands.paused(rules)))
+        .anyMatch(each -> Arrays.equals(command, each));
   }
 
   @Override
   public int version() {
-    return VIEW_FOLLOWING_VERSION;
+    return VERSION;
   }
 
   @Override
@@ -178,15 +176,18 @@ public final class OrderingService
   // ---- before the order ---------------------------------------------------------------------
 
   /**
-   * Says which commands this node vouches for. Until then it vouches for no configuration. Neither
-   * argument affects execution, so nodes may differ in them.
+   * Names the current nodes, without which this node vouches for no configuration. They do not
+   * affect execution, so nodes may differ in them.
    *
-   * @param newest the newest version of the rules that all nodes can execute
-   * @param nodes the current nodes; called on any thread
+   * @param nodes called on any thread
    */
-  public void admit(RulesVersion newest, Supplier<List<NodeIdentity>> nodes) {
-    admission.configure(newest, nodes);
-    channels.tickBy(newest);
+  public void admit(Supplier<List<NodeIdentity>> nodes) {
+    admission.configure(nodes);
+  }
+
+  /** Names the version of this node's ticks, by which the listener learns when a batch is due. */
+  void tickBy(Supplier<RulesVersion> rules) {
+    channels.tickBy(rules);
   }
 
   @Override
@@ -198,7 +199,7 @@ public final class OrderingService
 
   @Override
   public byte[] executeOrdered(byte[] command, MessageContext context) {
-    if (context.serviceVersion() >= PAUSING_VERSION) {
+    if (RestoreRule.PAUSE.holdsUnder(context.serviceVersion())) {
       restores.stream()
           .filter(each -> each.instance() < context.instance())
           .forEach(channels::onRestore);
@@ -209,7 +210,7 @@ public final class OrderingService
       ByteReader in = opened.in();
       RulesVersion version = opened.rules();
       int operation = in.u8();
-      if (version.includes(RulesVersion.V4)) {
+      if (OrderingRule.BATCH_INTERVAL.holdsUnder(version)) {
         channels.cutOverdue(context.timestampMicros(), version);
       }
       switch (operation) {
@@ -220,11 +221,11 @@ public final class OrderingService
         case Commands.JOIN:
           return Commands.verdicts(List.of(join(Commands.readJoin(in), version, context)));
         case Commands.PROPOSE:
-          return version == RulesVersion.V1
-              ? new byte[0]
-              : channels.propose(SignedProposal.read(in), version).encode();
+          return OrderingRule.CONSORTIUM.holdsUnder(version)
+              ? channels.propose(SignedProposal.read(in), version).encode()
+              : new byte[0];
         default:
-          return version == RulesVersion.V1 ? new byte[0] : read(operation, in);
+          return OrderingRule.CONSORTIUM.holdsUnder(version) ? read(operation, in) : new byte[0];
       }
     } catch (dev.lockstep.services.command.RefusedException e) {
       return new byte[0];
@@ -382,13 +383,14 @@ public final class OrderingService
     }
     Directory directory = channels.consortium().directory();
     String outsider =
-        version.includes(RulesVersion.V4)
+        OrderingRule.NO_OUTSIDERS.holdsUnder(version)
             ? Outsiders.refusalOfUpdate(channel.rules.config(), after.config(), directory)
             : null;
     if (outsider != null) {
       return Verdict.refused(Status.BAD_REQUEST, outsider);
     }
-    if (version.includes(RulesVersion.V3) && ChannelFit.needsRetired(after.config(), directory)) {
+    if (OrderingRule.NO_RETIRED_SIGNERS.holdsUnder(version)
+        && ChannelFit.needsRetired(after.config(), directory)) {
       return Verdict.refused(
           Status.BAD_REQUEST,
           "the BlockValidation policy needs a node that has left, or whose addition was cancelled");

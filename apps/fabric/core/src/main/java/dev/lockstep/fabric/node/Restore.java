@@ -3,6 +3,7 @@ package dev.lockstep.fabric.node;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Generations;
 import dev.lockstep.protocol.view.Domains;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.View;
 import java.util.List;
 import java.util.Map;
@@ -19,13 +20,15 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 record Restore(long instance, @Nullable View view) {
-  /** Those under version 2 of the group's rules or later, oldest first. */
+  /** Those of which the service learns, oldest first. */
   static List<Restore> allOf(ClusterConfig cluster) {
     List<Long> instances = Generations.restoresUnderSecondRules(cluster.domains(), cluster.view());
     List<Domains.Restored> entries =
         cluster.domains().restored().stream()
             .filter(
-                each -> Objects.requireNonNullElse(each.view(), cluster.view()).rulesVersion() > 1)
+                each ->
+                    GroupRule.KNOWN_RESTORES.holdsIn(
+                        Objects.requireNonNullElse(each.view(), cluster.view())))
             .toList();
     // Of two at one instance, the later one has replaced the earlier one.
     Map<Long, Restore> restores = new TreeMap<>();

@@ -43,7 +43,7 @@ public final class RetiredNode implements AutoCloseable {
       throws IOException {
     KeyStore.PrivateKeyEntry tls = ReplicaCredentials.loadTls(replica.path());
     NodeReaders readers = new NodeReaders(channel -> null);
-    readers.allowAll(); // it does not know who joined after it
+    readers.allowAll();
     // First, because the port is taken while another process has the blocks open.
     server =
         new NodeServer(

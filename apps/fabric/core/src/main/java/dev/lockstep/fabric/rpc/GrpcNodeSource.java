@@ -8,10 +8,12 @@ import dev.lockstep.fabric.deliver.CertificateHashes;
 import dev.lockstep.fabric.deliver.Wire;
 import dev.lockstep.fabric.follow.NodeSource;
 import dev.lockstep.fabric.msp.SigningIdentity;
+import dev.lockstep.protocol.view.RulesVersion;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NegotiationType;
@@ -34,7 +36,7 @@ public final class GrpcNodeSource implements NodeSource, AutoCloseable {
   static final int MOST_MESSAGE_BYTES = 100 << 20;
 
   private static final long NO_END = -1L;
-  private static final int APPROVAL_SECONDS = 3;
+  private static final int ANSWER_SECONDS = 3;
 
   private final int node;
   private final SigningIdentity signer;
@@ -114,12 +116,22 @@ public final class GrpcNodeSource implements NodeSource, AutoCloseable {
 
   /** The node's signature of a change of the view; empty if it gives none in time. Unchecked. */
   public byte[] askForApproval(byte[] statement) {
+    return ask(NodeServer.APPROVE_VIEW, statement);
+  }
+
+  /** Whether the node says in time that it can follow the newest group rules of this release. */
+  public boolean hasNewestRules() {
+    byte[] answer = ask(NodeServer.NEWEST_RULES, new byte[0]);
+    return answer.length == 1 && RulesVersion.isNewest(answer[0]);
+  }
+
+  private byte[] ask(MethodDescriptor<byte[], byte[]> method, byte[] request) {
     CallOptions options =
         CallOptions.DEFAULT
-            .withDeadlineAfter(APPROVAL_SECONDS, TimeUnit.SECONDS)
+            .withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)
             .withMaxInboundMessageSize(1024);
     try {
-      return ClientCalls.blockingUnaryCall(connection, NodeServer.APPROVE_VIEW, options, statement);
+      return ClientCalls.blockingUnaryCall(connection, method, options, request);
     } catch (StatusRuntimeException e) {
       return new byte[0];
     }

@@ -35,7 +35,7 @@ public final class NodeReaders implements Access {
     this.configs = configs;
   }
 
-  /** Lets all read, because nodes and frontends of release 0.4 do not sign their requests. */
+  /** Lets all read. For a retired node, which does not know who joined after it. */
   public void allowAll() {
     open = true;
   }

@@ -9,7 +9,9 @@ import dev.lockstep.fabric.deliver.Wire;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.grpc.GrpcServer;
 import dev.lockstep.network.TlsIdentity;
+import dev.lockstep.protocol.view.RulesVersion;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
@@ -34,6 +36,10 @@ public final class NodeServer implements AutoCloseable {
           .setType(MethodDescriptor.MethodType.UNARY)
           .setFullMethodName(NODE_SERVICE + "/ApproveView")
           .build();
+
+  /** Asks a node for the newest version of the group's rules that its release has, as one byte. */
+  static final MethodDescriptor<byte[], byte[]> NEWEST_RULES =
+      APPROVE_VIEW.toBuilder().setFullMethodName(NODE_SERVICE + "/NewestRules").build();
 
   private final DeliverService deliver;
   private final GrpcServer server;
@@ -71,18 +77,21 @@ public final class NodeServer implements AutoCloseable {
                     .build())
             .addService(
                 ServerServiceDefinition.builder(NODE_SERVICE)
-                    .addMethod(
-                        APPROVE_VIEW,
-                        ServerCalls.asyncUnaryCall(
-                            (statement, response) -> {
-                              response.onNext(approveView.apply(statement));
-                              response.onCompleted();
-                            }))
+                    .addMethod(APPROVE_VIEW, answering(approveView))
+                    .addMethod(NEWEST_RULES, answering(any -> new byte[] {RulesVersion.NEWEST}))
                     .build());
     if (cluster.tls()) {
       builder.sslContext(ClusterTls.server(cluster, identity, revoked));
     }
     server = GrpcServer.start(builder);
+  }
+
+  private static ServerCallHandler<byte[], byte[]> answering(UnaryOperator<byte[]> answer) {
+    return ServerCalls.asyncUnaryCall(
+        (request, response) -> {
+          response.onNext(answer.apply(request));
+          response.onCompleted();
+        });
   }
 
   public int port() {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.rules.ViewChangeRule;
 import dev.lockstep.protocol.view.View;
@@ -59,6 +60,26 @@ class ViewPlanTest {
     follow(MEMBER, MEMBER, MEMBER, MEMBER);
     follow();
     assertThat(view.id()).isEqualTo(2);
+  }
+
+  @Test
+  void theRulesSwitchOnlyWhenEveryNodeCanFollow() {
+    view =
+        ClusterConfig.builder("test").local(ClusterKeys.generate(4)).rulesVersion(2).build().view();
+    assertThat(RulesVersion.inForce(view, RulesVersion.V3)).isEqualTo(RulesVersion.V3);
+    assertThat(ViewPlan.rulesSwitch(directory(), view, Set.of(0, 1, 2))).as("a member").isNull();
+    Directory joining = directory(MEMBER, MEMBER, MEMBER, MEMBER, JOINING);
+    assertThat(ViewPlan.rulesSwitch(joining, view, Set.of(0, 1, 2, 3))).as("a joiner").isNull();
+    follow(MEMBER, MEMBER, MEMBER, MEMBER, JOINING);
+    assertThat(ViewPlan.rulesSwitch(directory(), view, Set.of(0, 1, 2, 3)))
+        .as("a learner")
+        .isNull();
+
+    Set<Integer> all = Set.of(0, 1, 2, 3, 4);
+    view = ViewChangeRule.STANDARD.next(ViewPlan.rulesSwitch(joining, view, all), view, 200, 0);
+    assertThat(view.hasNewestRules()).isTrue();
+    assertThat(RulesVersion.inForce(view, RulesVersion.V3)).isEqualTo(RulesVersion.CURRENT);
+    assertThat(ViewPlan.rulesSwitch(joining, view, all)).isNull();
   }
 
   @Test

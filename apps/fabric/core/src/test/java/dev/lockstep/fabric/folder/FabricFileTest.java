@@ -31,6 +31,18 @@ class FabricFileTest {
     assertThat(recordWithOldCertificates(8, RulesVersion.V1).certificates()).hasSize(9);
   }
 
+  @Test
+  void aNewFileNamesNoRulesAndAnExistingKeyIsKept() throws IOException {
+    Path file = folder.resolve(FabricFile.NAME);
+    new FabricFile(List.of(), List.of()).write(folder);
+    assertThat(file).content().doesNotContain("rules");
+    assertThat(FabricFile.read(file).configuredRules()).isEqualTo(RulesVersion.V1);
+
+    Files.writeString(file, Files.readString(file) + "rules: 3\n");
+    FabricFile.read(file).write(folder);
+    assertThat(FabricFile.read(file).configuredRules()).isEqualTo(RulesVersion.V3);
+  }
+
   private NodeRecord recordWithOldCertificates(int count, RulesVersion rules) throws IOException {
     String pem = NodeRecord.pem(Samples.orderer(2)).toStringUtf8();
     List<String> names = new ArrayList<>();
@@ -39,7 +51,7 @@ class FabricFileTest {
       Files.writeString(folder.resolve(i + ".pem"), pem + "\n".repeat(i));
     }
     FabricFile.Node node = new FabricFile.Node(0, "127.0.0.1:7050", "OrdererMSP", names);
-    return new FabricFile(List.of(), List.of(node), rules.number())
-        .recordOf(folder, 0, Samples.orderer(1), new Bytes(new byte[32]));
+    return new FabricFile(List.of(), List.of(node))
+        .recordOf(folder, 0, Samples.orderer(1), new Bytes(new byte[32]), rules);
   }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.fabric.RulesVersion;
+import dev.lockstep.fabric.node.ConsortiumClient;
 import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -34,7 +36,12 @@ class ChannelCatalogTest {
         new Frontend.Settings(
             cluster, null, null, null, null, null, null, Path.of("unused"), null, null, null, null);
 
-    try (ChannelCatalog catalog = new ChannelCatalog(settings, group, null, null)) {
+    try (ChannelCatalog catalog =
+        new ChannelCatalog(
+            settings,
+            new ConsortiumClient(group, cluster.clusterDigest(), () -> RulesVersion.CURRENT),
+            null,
+            null)) {
       catalog.lookSoon();
       Await.until("the group is asked", () -> questions.get() == 1);
       for (int i = 0; i < 1000; i++) {

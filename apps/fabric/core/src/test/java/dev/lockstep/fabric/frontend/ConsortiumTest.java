@@ -78,7 +78,7 @@ class ConsortiumTest {
   }
 
   private Directory directory() throws Exception {
-    return service.node(3).node().directoryOfGroup();
+    return service.node(3).node().consortium().directory();
   }
 
   /** Sends an update, and waits until the peer has it. */

@@ -48,16 +48,18 @@ class RecordedCasesTest {
   private final Map<String, FrontendChannel> channels = new HashMap<>();
   private final List<FrontendChannel> all = new ArrayList<>();
   private OrderingService service;
+  private RulesVersion rules = RulesVersion.CURRENT;
+  private byte[] lastCommand;
   private SigningIdentity identity = Samples.orderer(1);
 
-  private void start(RulesVersion rules, String... ids) throws Exception {
+  private void start(String... ids) throws Exception {
     Map<String, Block> genesis = new HashMap<>();
     for (String id : ids) {
       genesis.put(id, Cases.genesis(id));
       channels.put(id, open(id));
     }
     service = new OrderingService(genesis, blocks::add);
-    service.admit(rules, Samples::nodes);
+    service.admit(Samples::nodes);
   }
 
   private FrontendChannel open(String id) throws IOException {
@@ -82,6 +84,7 @@ class RecordedCasesTest {
         new OrderedOnly() {
           @Override
           public CompletableFuture<byte[]> invokeOrderedAsync(byte[] command) {
+            lastCommand = command;
             return service.isValid(CLIENT, command)
                 ? CompletableFuture.completedFuture(service.executeOrdered(command, at(Cases.NOW)))
                 : CompletableFuture.failedFuture(
@@ -92,7 +95,7 @@ class RecordedCasesTest {
         known,
         "raftsig10"::equals,
         new SignatureChecks(Runnable::run),
-        new Submitter(group, REQUEST_BYTES, RulesVersion.V2),
+        new Submitter(group, REQUEST_BYTES, () -> rules),
         identity,
         Samples::nodes,
         new KnownEnvelopes(false));
@@ -120,7 +123,7 @@ class RecordedCasesTest {
 
   @Test
   void eachIsAnsweredAsFabricAnsweredIt() throws Exception {
-    start(RulesVersion.V2, "plain", "capv3", "noeps", "acls", "maintplus", "maint", "fifth");
+    start("plain", "capv3", "noeps", "acls", "maintplus", "maint", "fifth");
     for (JsonNode recorded : Samples.json("cases/answers.json").get("answers")) {
       Commands.Verdict verdict = send(channels::get, recorded.get("file").asText()).get();
       assertThat(verdict.status() + " " + verdict.info())
@@ -135,16 +138,21 @@ class RecordedCasesTest {
   }
 
   @Test
-  void anEd25519ClientIsToldWhenTheNodesAreNotUpgraded() throws Exception {
-    start(RulesVersion.V1, "plain");
-    assertThat(send(channels::get, "plain/ed25519.envelope").get().info()).contains("rules: 2");
+  void anOrdinaryEnvelopeIsOrderedUnderTheRulesInForce() throws Exception {
+    start("plain");
+    rules = RulesVersion.V3;
     assertThat(send(channels::get, "plain/long-tag.envelope").get().status())
         .isEqualTo(Status.SUCCESS);
+    assertThat(lastCommand).startsWith(Commands.withRules(RulesVersion.V3, new byte[0]));
+    rules = RulesVersion.CURRENT;
+    assertThat(send(channels::get, "plain/long-tag.envelope").get().status())
+        .isEqualTo(Status.SUCCESS);
+    assertThat(lastCommand).startsWith(Commands.withRules(RulesVersion.CURRENT, new byte[0]));
   }
 
   @Test
   void aFrontendThatIsBehindAnswersLikeOneThatIsNot() throws Exception {
-    start(RulesVersion.V2, "maint");
+    start("maint");
     FrontendChannel behind = open("maint");
     assertThat(send(channels::get, "maint/update.envelope").get().status())
         .isEqualTo(Status.SUCCESS);
@@ -158,7 +166,7 @@ class RecordedCasesTest {
 
   @Test
   void anEnvelopeBeyondTheGroupsLimitGetsAFinalStatus() throws Exception {
-    start(RulesVersion.V2, "plain");
+    start("plain");
     Envelope large =
         TestEnvelope.message("plain", REQUEST_BYTES).signedBy(Samples.user("User1", 1));
     Commands.Verdict verdict = orders(channels::get).take(large.toByteString()).get();
@@ -168,7 +176,7 @@ class RecordedCasesTest {
 
   @Test
   void aPayloadThatOnlyJavaParsesIsRefused() throws Exception {
-    start(RulesVersion.V2, "plain");
+    start("plain");
     assertThat(
             orders(channels::get)
                 .take(Cases.overflowingPayload("plain").toByteString())
@@ -187,7 +195,7 @@ class RecordedCasesTest {
 
   @Test
   void aFrontendWhoseCertificateHasExpiredSaysSo() throws Exception {
-    start(RulesVersion.V2, "maint");
+    start("maint");
     identity = Samples.signer("extra/expired-orderer.ord", "OrdererMSP");
 
     assertThat(send(channels::get, "maint/update.envelope").get().info())

@@ -145,7 +145,7 @@ final class SimulatedOrdering {
               any -> channel,
               any -> false,
               new SignatureChecks(world.time),
-              new Submitter(group.client(), 12 << 20, RulesVersion.V2),
+              new Submitter(group.client(), 12 << 20, () -> RulesVersion.CURRENT),
               signer,
               () -> identities,
               new KnownEnvelopes(false));

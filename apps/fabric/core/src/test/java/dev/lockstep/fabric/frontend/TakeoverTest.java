@@ -75,7 +75,7 @@ class TakeoverTest {
     Await.until(
         "all have registered",
         () ->
-            service.node(0).node().directoryOfGroup().members().stream()
+            service.node(0).node().consortium().directory().members().stream()
                     .filter(node -> node.record() != null)
                     .count()
                 == 4);

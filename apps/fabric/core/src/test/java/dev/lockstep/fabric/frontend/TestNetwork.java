@@ -50,10 +50,6 @@ final class TestNetwork implements AutoCloseable {
       return usual;
     }
 
-    default RulesVersion rules() {
-      return RulesVersion.CURRENT;
-    }
-
     default long logBytes(long usual) {
       return usual;
     }

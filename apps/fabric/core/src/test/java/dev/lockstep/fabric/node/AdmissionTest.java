@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Test;
 class AdmissionTest {
   private static final UUID CLIENT = new UUID(1, 2);
 
-  private static OrderingService service(String channel, RulesVersion rules) throws Exception {
+  private static OrderingService service(String channel) throws Exception {
     OrderingService service =
         new OrderingService(Map.of(channel, Cases.genesis(channel)), block -> {});
-    service.admit(rules, Samples::nodes);
+    service.admit(Samples::nodes);
     return service;
   }
 
@@ -45,35 +45,22 @@ class AdmissionTest {
   }
 
   @Test
-  void aCommandOfVersion2IsAdmittedOnlyOnceItIsEnabled() throws Exception {
-    byte[] command =
-        Commands.withRules(RulesVersion.V2, submit(Cases.bytes("plain/ed25519.envelope")));
-    assertThat(service("plain", RulesVersion.V1).isValid(CLIENT, command)).isFalse();
-    assertThat(service("plain", RulesVersion.V2).isValid(CLIENT, command)).isTrue();
-  }
-
-  @Test
   void theCommandAloneDecidesByWhichRulesItIsExecuted() throws Exception {
     byte[] command = submit(Cases.bytes("plain/ed25519.envelope"));
-    for (RulesVersion enabled : RulesVersion.values()) {
-      OrderingService service = service("plain", enabled);
-      assertThat(execute(service, command)).isEqualTo(Status.FORBIDDEN);
-      assertThat(execute(service, Commands.withRules(RulesVersion.V2, command)))
-          .isEqualTo(Status.SUCCESS);
-    }
+    OrderingService service = service("plain");
+    assertThat(execute(service, command)).isEqualTo(Status.FORBIDDEN);
+    assertThat(execute(service, Commands.withRules(RulesVersion.V2, command)))
+        .isEqualTo(Status.SUCCESS);
   }
 
   @Test
   void aConsenterThatIsNoNodeIsNotAdmitted() throws Exception {
-    assertThat(
-            service("fifth", RulesVersion.V1)
-                .isValid(CLIENT, submit(Cases.uncheckedConfig("fifth"))))
-        .isFalse();
+    assertThat(service("fifth").isValid(CLIENT, submit(Cases.uncheckedConfig("fifth")))).isFalse();
   }
 
   @Test
   void aConfigurationIsAdmittedBeforeAndAfterItIsExecuted() throws Exception {
-    OrderingService service = service("maint", RulesVersion.V1);
+    OrderingService service = service("maint");
     byte[] command = submit(Cases.uncheckedConfig("maint"));
     assertThat(service.isValid(CLIENT, command)).isTrue();
     assertThat(execute(service, command)).isEqualTo(Status.SUCCESS);
@@ -82,19 +69,16 @@ class AdmissionTest {
 
   @Test
   void aConfigurationOfAChannelThatIsNotKnownYetIsNotAdmitted() throws Exception {
-    assertThat(
-            service("plain", RulesVersion.V2)
-                .isValid(CLIENT, submit(Cases.uncheckedConfig("maint"))))
-        .isFalse();
+    assertThat(service("plain").isValid(CLIENT, submit(Cases.uncheckedConfig("maint")))).isFalse();
   }
 
   @Test
   void whatStopsAPeerIsNotAdmittedFromAnyFrontend() throws Exception {
     for (String channel : List.of("capv3", "noeps", "acls", "maintplus")) {
       byte[] command = submit(Cases.uncheckedConfig(channel));
-      assertThat(service(channel, RulesVersion.V1).isValid(CLIENT, command)).as(channel).isFalse();
+      assertThat(service(channel).isValid(CLIENT, command)).as(channel).isFalse();
     }
-    OrderingService plain = service("plain", RulesVersion.V1);
+    OrderingService plain = service("plain");
     ByteString longTag = Cases.bytes("plain/long-tag.envelope");
     assertThat(plain.isValid(CLIENT, submit(longTag))).isFalse();
     assertThat(plain.isValid(CLIENT, submit(EnvelopeForm.canonicalOrNull(longTag)))).isTrue();
@@ -104,7 +88,7 @@ class AdmissionTest {
 
   @Test
   void aSignatureThatTheProcessKnowsIsNotVerifiedAgain() throws Exception {
-    OrderingService service = service("plain", RulesVersion.V1);
+    OrderingService service = service("plain");
     ByteString unsigned =
         TestEnvelope.message("plain", 1).signedBy(Samples.user("User1", 1)).toBuilder()
             .setSignature(ByteString.copyFromUtf8("none"))
@@ -120,7 +104,7 @@ class AdmissionTest {
 
   @Test
   void anUnverifiedStateAcknowledgesNothing() throws Exception {
-    OrderingService service = service("plain", RulesVersion.V1);
+    OrderingService service = service("plain");
     List<Digest> ordered = new ArrayList<>();
     service.knownEnvelopes().watch(ordered::add);
     Envelopes make = new Envelopes(Samples.user("User1", 1), "plain");

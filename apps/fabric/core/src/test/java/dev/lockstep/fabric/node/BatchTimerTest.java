@@ -37,13 +37,13 @@ class BatchTimerTest {
   @Test
   void whatBeganToWaitBeforeTheStartIsAskedForToo() throws Exception {
     timer.onWaiting("a", 0, 0);
-    timer.start(group, RulesVersion.V3);
-    assertThat(asked.poll(30, TimeUnit.SECONDS)).isEqualTo(Commands.tick());
+    timer.start(group, () -> RulesVersion.CURRENT);
+    assertThat(asked.poll(30, TimeUnit.SECONDS)).isEqualTo(Commands.tick(RulesVersion.CURRENT));
   }
 
   @Test
   void itIsAskedAgainUntilTheBatchIsCut() throws Exception {
-    timer.start(group, RulesVersion.V3);
+    timer.start(group, () -> RulesVersion.CURRENT);
     timer.onWaiting("b", 3_600_000_000L, 0);
     timer.onWaiting("a", 0, 0);
     assertThat(asked.poll(30, TimeUnit.SECONDS)).isNotNull();
@@ -53,28 +53,11 @@ class BatchTimerTest {
 
   @Test
   void aLaterNodeAsksLater() throws Exception {
-    timer.start(group, RulesVersion.V3);
+    timer.start(group, () -> RulesVersion.CURRENT);
     timer.onWaiting("a", 0, 1);
     timer.onCut("a");
     timer.onWaiting("a", 3_600_000_000L, 0);
     executor.submit(() -> {}).get(30, TimeUnit.SECONDS);
     assertThat(asked).isEmpty();
-  }
-
-  @Test
-  void aTickOfTheNewestRulesIsFollowedByAPlainOneIfItIsRefused() throws Exception {
-    timer.start(
-        new OrderedOnly() {
-          @Override
-          public CompletableFuture<byte[]> invokeOrderedAsync(byte[] operation) {
-            asked.add(operation);
-            return CompletableFuture.failedFuture(new IllegalStateException("refused"));
-          }
-        },
-        RulesVersion.V4);
-    timer.onWaiting("a", 0, 0);
-
-    assertThat(asked.poll(30, TimeUnit.SECONDS)).isEqualTo(Commands.tick(RulesVersion.V4));
-    assertThat(asked.poll(30, TimeUnit.SECONDS)).isEqualTo(Commands.tick());
   }
 }

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.Samples;
 import dev.lockstep.fabric.load.Envelopes;
 import dev.lockstep.fabric.msp.SigningIdentity;
@@ -81,7 +82,7 @@ class JoinTest {
     assertThat(join(Samples.ordererAdmin(), FIRST, GENESIS).status()).isEqualTo(Status.SUCCESS);
     assertThat(message().status()).isEqualTo(Status.SUCCESS);
     assertThat(told).containsExactly(ADDED + " joined");
-    assertThat(service.executeUnordered(Commands.genesis(ADDED), null))
+    assertThat(service.executeUnordered(Commands.genesis(ADDED, RulesVersion.CURRENT), null))
         .isEqualTo(GENESIS.toByteArray());
     assertThat(join(Samples.ordererAdmin(), FIRST, GENESIS).info()).contains("exists already");
   }
@@ -89,7 +90,8 @@ class JoinTest {
   @Test
   void queriesHaveTheSameAnswerWhenTheyAreOrdered() throws Exception {
     join(Samples.ordererAdmin(), FIRST, GENESIS);
-    for (byte[] query : List.of(Commands.genesis(ADDED), Commands.heights())) {
+    for (byte[] query :
+        List.of(Commands.genesis(ADDED, RulesVersion.CURRENT), Commands.heights())) {
       assertThat(ordered(query)).isNotEmpty().isEqualTo(service.executeUnordered(query, null));
     }
   }

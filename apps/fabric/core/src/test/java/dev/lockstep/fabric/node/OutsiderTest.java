@@ -101,7 +101,7 @@ class OutsiderTest extends ProposingNodes {
             .raisedTo(Extensions.ofService(serviceVersion));
     restores.add(new Restore(instance, view));
     restart();
-    execute(Commands.paused());
+    execute(Commands.paused(rules));
     restart();
   }
 

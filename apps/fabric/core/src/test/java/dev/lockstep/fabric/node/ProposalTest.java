@@ -181,10 +181,10 @@ class ProposalTest extends ProposingNodes {
     restart();
     assertThat(roles())
         .containsExactly(Role.LEAVING, Role.MEMBER, Role.MEMBER, Role.MEMBER, Role.READY);
-    assertThat(Commands.readObstacles(execute(Commands.obstacles())))
+    assertThat(Commands.readObstacles(execute(Commands.obstacles(rules))))
         .containsEntry("one", "node 4 is not one of its consenters");
     makeConsenters(List.of(0, 1, 2, 3, 4));
-    assertThat(Commands.readObstacles(execute(Commands.obstacles())).get("one"))
+    assertThat(Commands.readObstacles(execute(Commands.obstacles(rules))).get("one"))
         .contains("not among the remaining");
     told.clear();
     makeConsenters(List.of(1, 2, 3, 4));

@@ -111,8 +111,8 @@ abstract class ProposingNodes {
   }
 
   Directory directory() throws Exception {
-    byte[] reply = service.executeUnordered(Commands.directory(), null);
-    assertThat(execute(Commands.directory())).isEqualTo(reply);
+    byte[] reply = service.executeUnordered(Commands.directory(rules), null);
+    assertThat(execute(Commands.directory(rules))).isEqualTo(reply);
     return Directory.decode(reply);
   }
 

@@ -78,7 +78,7 @@ class RestorePauseTest extends ProposingNodes {
   @Test
   void withoutARestoreTheRepliesAreThoseOfTheLastRelease() throws Exception {
     found();
-    assertThat(execute(Commands.paused())).isEmpty();
+    assertThat(execute(Commands.paused(rules))).isEmpty();
     assertThat(propose(0, resumeAt(genesis)).text())
         .isEqualTo("The kind of proposal 7 is unknown.");
   }
