@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.rules.ViewChangeRule;
@@ -65,7 +66,9 @@ class ViewPlanTest {
   @Test
   void theRulesSwitchOnlyWhenEveryNodeCanFollow() {
     view =
-        ClusterConfig.builder("test").local(ClusterKeys.generate(4)).rulesVersion(2).build().view();
+        ReservedParameters.foundedUnder(
+                ClusterConfig.builder("test").local(ClusterKeys.generate(4)).build(), 2)
+            .view();
     assertThat(RulesVersion.inForce(view, RulesVersion.V3)).isEqualTo(RulesVersion.V3);
     assertThat(ViewPlan.rulesSwitch(directory(), view, Set.of(0, 1, 2))).as("a member").isNull();
     Directory joining = directory(MEMBER, MEMBER, MEMBER, MEMBER, JOINING);

@@ -18,7 +18,6 @@ import dev.lockstep.protocol.bytes.Digest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.UUID;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
 import org.hyperledger.fabric.protos.common.ConfigEnvelope;
@@ -108,16 +107,13 @@ class ProposalTest extends ProposingNodes {
   }
 
   @Test
-  void commandsThatEarlierReleasesAdmitLeaveTheirSnapshotFormat() throws Exception {
+  void commandsOfTheFirstRulesLeaveTheirSnapshotFormat() throws Exception {
     byte[] empty = snapshot();
     byte[] wrapped =
         Commands.propose(
             signed(0, new Proposal.Register(record(0, organizations.orderer(0)))), rules);
     assertThat(execute(Arrays.copyOfRange(wrapped, 5, wrapped.length))).isEmpty();
     assertThat(execute(new byte[] {Commands.DIRECTORY})).isEmpty();
-    assertThat(service.isValid(new UUID(1, 2), wrapped))
-        .as("before rules 2 are switched on")
-        .isFalse();
     int version = 2 + "lockstep/fabric-ordering".length();
     assertThat(snapshot()).isEqualTo(empty);
     assertThat(empty[version]).isEqualTo((byte) 2);

@@ -86,8 +86,6 @@ class ReleaseReplayTest {
         }
       }
     }
-    // A release does not admit a command of version 2, here a TICK. Nor does a node by default.
-    lines.add("admits version 2: " + service.isValid(CLIENT, new byte[] {1, -1, -1, -1, -2, 2}));
     return lines;
   }
 
