@@ -7,6 +7,7 @@ import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.fabric.OrderingRule;
 import dev.lockstep.fabric.consortium.Directory;
+import dev.lockstep.fabric.consortium.Founders;
 import dev.lockstep.fabric.consortium.NodeRecord;
 import dev.lockstep.fabric.consortium.Outcome;
 import dev.lockstep.fabric.consortium.Proposal;
@@ -215,8 +216,8 @@ final class Membership implements AutoCloseable {
     View.Managers managers = manager.view().managers();
     byte[] statement = statement(change);
     for (GrpcNodeSource source : links.sources()) {
-      Directory.Node node = channels.directory().nodes().get(source.node());
-      int position = node == null ? -1 : managers.keys().indexOf(node.key());
+      Bytes key = keyOf(source.node());
+      int position = key == null ? -1 : managers.keys().indexOf(key);
       if (position >= 0 && approvals.size() < managers.needed()) {
         Bytes signature = new Bytes(source.askForApproval(statement));
         if (cluster.verifier().key(managers.keys().get(position), statement, signature)) {
@@ -228,6 +229,12 @@ final class Membership implements AutoCloseable {
       throw new IllegalStateException("too few nodes have signed the next view so far");
     }
     return approvals;
+  }
+
+  /** The directory is empty until a node has registered. Until then, the nodes are the founders. */
+  private @Nullable Bytes keyOf(int node) {
+    Directory.Node known = channels.directory().nodes().get(node);
+    return known != null ? known.key() : Founders.of(cluster).keys().get(node);
   }
 
   private byte[] statement(ViewChange change) {
