@@ -66,7 +66,7 @@ public final class Section {
     return keys;
   }
 
-  boolean has(String key) {
+  public boolean has(String key) {
     known.add(key);
     return node.hasNonNull(key);
   }
@@ -100,6 +100,33 @@ public final class Section {
     return value.textValue();
   }
 
+  /** A single value as text, also if it looks like a number. */
+  public String text(String key) throws ConfigException {
+    JsonNode value = required(key);
+    if (!value.isValueNode()) {
+      throw wrong(key, "a single value");
+    }
+    return value.asText();
+  }
+
+  /** The same, or null if the key is there without a value. */
+  public String textOrNull(String key) throws ConfigException {
+    return !has(key) && node.has(key) ? null : text(key);
+  }
+
+  /** A list of single values; empty if the key is there without a value. */
+  public List<String> texts(String key) throws ConfigException {
+    List<String> texts = new ArrayList<>();
+    if (has(key) || !node.has(key)) {
+      JsonNode list = required(key);
+      if (!list.isArray() || list.valueStream().anyMatch(e -> e.isNull() || !e.isValueNode())) {
+        throw wrong(key, "a list of single values");
+      }
+      list.forEach(each -> texts.add(each.asText()));
+    }
+    return texts;
+  }
+
   /** A string that has no spaces of its own, without those that wrapping a line adds. */
   String unwrapped(String key) throws ConfigException {
     return unwrap(string(key));
@@ -114,7 +141,7 @@ public final class Section {
     return file.resolveSibling(string(key)).normalize();
   }
 
-  int integer(String key) throws ConfigException {
+  public int integer(String key) throws ConfigException {
     JsonNode value = required(key);
     if (!value.isIntegralNumber() || !value.canConvertToInt()) {
       throw wrong(key, "a whole number");
@@ -134,7 +161,7 @@ public final class Section {
     return has(key) ? integer(key) : otherwise;
   }
 
-  int port(String key) throws ConfigException {
+  public int port(String key) throws ConfigException {
     int port = integer(key);
     if (port < 1 || port > 65_535) {
       throw wrong(key, "1 to 65535");
@@ -199,7 +226,7 @@ public final class Section {
     return new Section(file, prefix + key + ".", value);
   }
 
-  List<Section> sections(String key) throws ConfigException {
+  public List<Section> sections(String key) throws ConfigException {
     JsonNode value = required(key);
     if (!value.isArray()) {
       throw wrong(key, "a list: entries that begin with '- '");

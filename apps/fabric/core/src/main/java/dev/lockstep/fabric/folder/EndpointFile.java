@@ -2,6 +2,8 @@ package dev.lockstep.fabric.folder;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.lockstep.config.ConfigException;
+import dev.lockstep.config.Section;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,22 @@ final class EndpointFile {
 
   /** PEM files of the authorities whose clients are let in; none if clients need no certificate. */
   @Nullable List<String> tlsClientRoots;
+
+  /** The endpoint under this key; null if there is none. */
+  static @Nullable EndpointFile read(Section file, String key) throws ConfigException {
+    if (!file.has(key)) {
+      return null;
+    }
+    Section own = file.section(key);
+    EndpointFile endpoint =
+        of(
+            own.has("listen") ? own.text("listen") : null,
+            own.has("tls-certificate") ? own.text("tls-certificate") : null,
+            own.has("tls-key") ? own.text("tls-key") : null,
+            own.has("tls-client-roots") ? own.texts("tls-client-roots") : null);
+    own.end();
+    return endpoint;
+  }
 
   static EndpointFile plain(String listen) {
     EndpointFile endpoint = new EndpointFile();

@@ -1,9 +1,9 @@
 package dev.lockstep.fabric.folder;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.node.NullNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.lockstep.config.Section;
 import dev.lockstep.config.YamlRecords;
 import dev.lockstep.fabric.OrderingRule;
 import dev.lockstep.fabric.RefusedException;
@@ -81,7 +81,22 @@ public record FabricFile(
 
   /** Reads the file of a folder. */
   static FabricFile read(Path file) throws IOException {
-    return YamlFile.read(file, FabricFile.class, Map.of("rules", NullNode.getInstance()));
+    Section top = YamlFile.read(file);
+    List<Node> nodes = new ArrayList<>();
+    for (Section each : top.sections("nodes")) {
+      nodes.add(
+          new Node(
+              each.integer("id"),
+              each.text("blocks"),
+              each.text("msp-id"),
+              each.texts("certificates")));
+      each.end();
+    }
+    FabricFile read =
+        new FabricFile(
+            top.texts("channels"), nodes, top.has("rules") ? top.integer("rules") : null);
+    top.end();
+    return read;
   }
 
   void write(Path folder) throws IOException {

@@ -1,10 +1,9 @@
 package dev.lockstep.fabric.folder;
 
-import com.fasterxml.jackson.databind.node.NullNode;
+import dev.lockstep.config.Section;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 
 /**
  * {@value #NAME}, in the folder of a frontend. Paths are relative to the folder.
@@ -36,7 +35,20 @@ record FrontendFile(
   static final String NAME = "frontend.yaml";
 
   static FrontendFile read(Path folder) throws IOException {
-    return YamlFile.read(
-        folder.resolve(NAME), FrontendFile.class, Map.of("operations", NullNode.instance));
+    Section top = YamlFile.read(folder.resolve(NAME));
+    FrontendFile file =
+        new FrontendFile(
+            top.text("fabric"),
+            top.text("client"),
+            top.text("msp-folder"),
+            top.text("msp-id"),
+            top.text("listen"),
+            top.textOrNull("tls-certificate"),
+            top.textOrNull("tls-key"),
+            top.texts("tls-client-roots"),
+            top.text("data"),
+            EndpointFile.read(top, "operations"));
+    top.end();
+    return file;
   }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Contact;
 import dev.lockstep.config.Hosts;
+import dev.lockstep.config.Section;
 import dev.lockstep.crypto.Pem;
 import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.fabric.consortium.NodeRecord;
@@ -17,6 +18,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -50,7 +52,25 @@ public record NodeCard(
     if (!Files.isRegularFile(file)) {
       throw new IOException("there is no file " + file + "; 'lockstep fabric keygen' makes one");
     }
-    NodeCard card = YamlFile.read(file, NodeCard.class);
+    Section top = Section.read(file);
+    Section folders = top.section("clients");
+    Map<String, String> clients = new TreeMap<>();
+    for (String folder : folders.keys()) {
+      clients.put(folder, folders.text(folder));
+    }
+    NodeCard card =
+        new NodeCard(
+            top.integer("id"),
+            top.text("host"),
+            top.port("base-port"),
+            top.text("tls-pin"),
+            top.text("signing-key"),
+            top.text("msp-id"),
+            top.text("certificate"),
+            top.text("proof"),
+            top.text("client-authority"),
+            clients);
+    top.end();
     String problem;
     try {
       problem = card.record().problem(card.member().signingKey().raw());

@@ -1,9 +1,8 @@
 package dev.lockstep.fabric.folder;
 
-import com.fasterxml.jackson.databind.node.NullNode;
+import dev.lockstep.config.Section;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 
 /**
  * {@value #NAME}, in the folder of a replica: what makes an ordering node of it. Paths are relative
@@ -32,9 +31,19 @@ record NodeFile(
   static final String NAME = "node.yaml";
 
   static NodeFile read(Path folder) throws IOException {
-    return YamlFile.read(
-        folder.resolve(NAME),
-        NodeFile.class,
-        Map.of("admin", NullNode.instance, "operations", NullNode.instance));
+    Section top = YamlFile.read(folder.resolve(NAME));
+    NodeFile file =
+        new NodeFile(
+            top.text("fabric"),
+            top.text("client"),
+            top.text("msp-folder"),
+            top.text("msp-id"),
+            top.text("listen"),
+            top.text("data"),
+            top.textOrNull("frontend"),
+            EndpointFile.read(top, "admin"),
+            EndpointFile.read(top, "operations"));
+    top.end();
+    return file;
   }
 }

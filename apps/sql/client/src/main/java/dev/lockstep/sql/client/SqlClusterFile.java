@@ -1,15 +1,15 @@
 package dev.lockstep.sql.client;
 
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.Section;
 import dev.lockstep.config.YamlRecords;
 import dev.lockstep.network.Endpoint;
 import dev.lockstep.sql.message.SessionMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -38,27 +38,25 @@ public record SqlClusterFile(String engine, List<Session> sessions) {
               + file
               + ": this is no cluster of databases; 'lockstep sql init' makes one");
     }
-    SqlClusterFile read = YamlRecords.read(file, SqlClusterFile.class, Map.of());
+    Section top = Section.read(file);
+    List<Session> sessions = new ArrayList<>();
+    for (Section each : top.sections("sessions")) {
+      sessions.add(new Session(each.integer("replica"), each.text("host"), each.port("port")));
+      each.end();
+    }
+    SqlClusterFile read = new SqlClusterFile(top.text("engine"), sessions);
+    top.end();
     read.check(file, cluster);
     return read;
   }
 
   private void check(Path file, ClusterConfig cluster) throws IOException {
-    if (engine == null || !ENGINES.contains(engine)) {
+    if (!ENGINES.contains(engine)) {
       throw new IOException(file + ": engine is " + engine + " but must be h2 or postgres");
     }
-    Set<Integer> named = new HashSet<>();
-    for (Session session : sessions == null ? List.<Session>of() : sessions) {
-      if (session.host == null || session.port < 1 || session.port > 65_535) {
-        throw new IOException(
-            file + ": the session port of replica " + session.replica + " is no host and port");
-      }
-      named.add(session.replica);
-    }
+    List<Integer> named = sessions.stream().map(Session::replica).sorted().toList();
     List<Integer> members = cluster.members().stream().map(ClusterConfig.Member::id).toList();
-    if (sessions == null
-        || sessions.size() != members.size()
-        || !named.equals(new HashSet<>(members))) {
+    if (!named.equals(members.stream().sorted().toList())) {
       throw new IOException(
           file + ": sessions must name each replica of cluster.yaml once: " + members);
     }
