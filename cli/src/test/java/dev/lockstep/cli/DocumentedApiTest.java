@@ -50,6 +50,7 @@ class DocumentedApiTest {
           "apps.contract.wasm.Rules",
           "apps.etcd.store.EtcdRule",
           "apps.secret.SecretRule",
+          "fabric.OrderingRule",
           "protocol.view.GroupRule",
           // The page means something else of the same name.
           "apps.etcd.store.EventReader",
@@ -64,6 +65,7 @@ class DocumentedApiTest {
           "protocol.replica.admission.Admission",
           "protocol.replica.kernel.Outbox",
           "protocol.replica.kernel.Timers",
+          "protocol.rules.Rules",
           "sql.bench.Bank",
           "sql.history.Event",
           "sql.history.Outcome",
