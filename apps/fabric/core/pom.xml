@@ -45,6 +45,10 @@
       <artifactId>lockstep-grpc</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-http</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.hyperledger.fabric</groupId>
       <artifactId>fabric-protos</artifactId>
     </dependency>

@@ -21,9 +21,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Accepts connections that carry one request and one answer, as the administrators' HTTP endpoints
- * do. A connection has limited time, and of too many the oldest is closed: whoever reaches the port
- * must not be able to keep the administrator from it.
+ * Accepts connections that carry one request and one answer, as a replica's administration endpoint
+ * does. A connection has limited time, and of too many the oldest is closed: whoever reaches the
+ * port must not be able to keep the administrator from it.
  */
 @NullMarked
 public final class ExchangeListener implements AutoCloseable {

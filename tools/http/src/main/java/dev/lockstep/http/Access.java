@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a server listens, and who may call it.
  *
- * @param token what callers send as their bearer token
+ * @param token what callers send as their bearer token; empty if only open routes are served
  * @param hostNames names in {@code Host} besides {@code localhost} and the address
  */
 @NullMarked
@@ -22,14 +22,18 @@ public record Access(
     InetSocketAddress address, String token, List<String> hostNames, @Nullable Tls tls) {
   private static final String SCHEME = "Bearer ";
 
-  /** PEM files: a certificate chain and its private key. */
-  public record Tls(Path certificate, Path key) {}
+  /**
+   * PEM files: a certificate chain and its private key.
+   *
+   * @param clientRoots the authorities whose clients get in; none if clients need no certificate
+   */
+  public record Tls(Path certificate, Path key, List<Path> clientRoots) {}
 
-  /** Throws {@link IllegalArgumentException} for an address that others can reach without TLS. */
+  /** Throws {@link IllegalArgumentException} if a token would cross a network without TLS. */
   public Access {
     if (address.isUnresolved()) {
       throw new IllegalArgumentException("the host " + address.getHostString() + " is unknown");
-    } else if (tls == null && !address.getAddress().isLoopbackAddress()) {
+    } else if (!token.isEmpty() && tls == null && !address.getAddress().isLoopbackAddress()) {
       throw new IllegalArgumentException(
           address.getHostString() + " is not a loopback address, so it needs TLS");
     }
@@ -41,6 +45,11 @@ public record Access(
     return new Access(new InetSocketAddress("127.0.0.1", port), token, List.of(), null);
   }
 
+  /** For open routes, which programs call and web pages do not. */
+  public static Access withoutToken(InetSocketAddress address, @Nullable Tls tls) {
+    return new Access(address, "", List.of(), tls);
+  }
+
   String scheme() {
     return tls == null ? "http" : "https";
   }
@@ -50,17 +59,23 @@ public record Access(
    * address.
    */
   void checkSource(List<String> hosts, @Nullable String origin) {
-    if (hosts.size() != 1 || !isOwn(hosts.get(0))) {
+    if (hosts.size() != 1 || !(hasAnyName() || isOwn(hosts.get(0)))) {
       throw Problem.notExecuted(
           403,
           "foreign-host",
           "The Host header is '"
               + String.join(", ", hosts)
               + "', which does not name this server. A gateway behind a proxy needs that name, without the port, as --host-name.");
-    } else if (origin != null && !origin.equalsIgnoreCase(scheme() + "://" + hosts.get(0))) {
+    } else if (origin != null
+        && (token.isEmpty() || !origin.equalsIgnoreCase(scheme() + "://" + hosts.get(0)))) {
       throw Problem.notExecuted(
           403, "foreign-origin", "Requests from other web pages are refused.");
     }
+  }
+
+  /** A server for probes and administrators is not told by which names its network knows it. */
+  private boolean hasAnyName() {
+    return token.isEmpty() && (tls != null || !address.getAddress().isLoopbackAddress());
   }
 
   private boolean isOwn(String authority) {
@@ -81,6 +96,7 @@ public record Access(
 
   boolean isToken(@Nullable String authorization) {
     return authorization != null
+        && !token.isEmpty()
         && isBearer(authorization)
         && MessageDigest.isEqual(
             authorization.substring(SCHEME.length()).strip().getBytes(UTF_8),

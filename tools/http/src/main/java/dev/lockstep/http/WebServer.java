@@ -7,13 +7,16 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.SocketException;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -140,6 +143,13 @@ public final class WebServer implements AutoCloseable {
               new PemKeyCertOptions()
                   .setCertValue(Buffer.buffer(Files.readAllBytes(tls.certificate())))
                   .setKeyValue(Buffer.buffer(Files.readAllBytes(tls.key()))));
+      if (!tls.clientRoots().isEmpty()) {
+        PemTrustOptions roots = new PemTrustOptions();
+        for (Path root : tls.clientRoots()) {
+          roots.addCertValue(Buffer.buffer(Files.readAllBytes(root)));
+        }
+        options.setClientAuth(ClientAuth.REQUIRED).setTrustOptions(roots);
+      }
     }
     return options;
   }

@@ -2,11 +2,12 @@ package dev.lockstep.fabric.admin;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.FullHttpResponse;
-import io.netty.handler.codec.http.HttpMethod;
+import dev.lockstep.http.Response;
+import dev.lockstep.http.Route;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -18,8 +19,7 @@ import org.jspecify.annotations.NullMarked;
  * @param metrics in the text format of Prometheus
  */
 @NullMarked
-public record OperationsApi(Supplier<Map<String, String>> failures, Supplier<String> metrics)
-    implements HttpEndpoint.Handler {
+public record OperationsApi(Supplier<Map<String, String>> failures, Supplier<String> metrics) {
 
   /** The version of this program, from its jar. */
   static String version() {
@@ -27,29 +27,28 @@ public record OperationsApi(Supplier<Map<String, String>> failures, Supplier<Str
     return "lockstep-" + (version == null ? "development" : version);
   }
 
-  @Override
-  public int maxBodyBytes() {
-    return 1024;
+  /** Its routes, which need no token. */
+  public List<Route> routes() {
+    return List.of(
+        Route.get("/healthz", "health", "Name the components that have failed.")
+            .open()
+            .blocking(call -> health()),
+        Route.get("/version", "version", "Name the release.")
+            .open()
+            .blocking(
+                call ->
+                    Responses.json(
+                        HttpResponseStatus.OK, Responses.object().put("Version", version()))),
+        Route.get("/metrics", "metrics", "Give the metrics to Prometheus.")
+            .open()
+            .blocking(
+                call ->
+                    Response.of(
+                        "text/plain; version=0.0.4; charset=utf-8",
+                        metrics.get().getBytes(StandardCharsets.UTF_8))));
   }
 
-  @Override
-  public FullHttpResponse answer(FullHttpRequest request) {
-    if (!request.method().equals(HttpMethod.GET)) {
-      return Responses.notAllowed("invalid request method: " + request.method(), "GET");
-    }
-    return switch (Responses.path(request)) {
-      case "/healthz" -> health();
-      case "/version" ->
-          Responses.json(HttpResponseStatus.OK, Responses.object().put("Version", version()));
-      case "/metrics" ->
-          Responses.text(
-              HttpResponseStatus.OK, "text/plain; version=0.0.4; charset=utf-8", metrics.get());
-      default ->
-          Responses.error(HttpResponseStatus.NOT_FOUND, "try /healthz, /version or /metrics");
-    };
-  }
-
-  private FullHttpResponse health() {
+  private Response health() {
     Map<String, String> failed = failures.get();
     HttpResponseStatus status =
         failed.isEmpty() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;

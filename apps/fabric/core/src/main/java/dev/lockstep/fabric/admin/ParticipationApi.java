@@ -10,11 +10,13 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.consortium.Outcome;
+import dev.lockstep.http.Request;
+import dev.lockstep.http.Response;
+import dev.lockstep.http.Route;
+import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.DecoderException;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.FullHttpResponse;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
@@ -31,10 +33,10 @@ import org.jspecify.annotations.NullMarked;
  * Fabric's channel participation API. A join is this node's approval, and a removal withdraws it.
  */
 @NullMarked
-public final class ParticipationApi implements HttpEndpoint.Handler {
+public final class ParticipationApi {
   private static final String CHANNELS = "/participation/v1/channels";
+  private static final String CONTENT_TYPE = "Content-Type";
   private static final String PART = "config-block";
-  private static final int MAX_BODY_BYTES = 8 << 20;
 
   private final Channels channels;
 
@@ -69,50 +71,53 @@ public final class ParticipationApi implements HttpEndpoint.Handler {
     this.channels = channels;
   }
 
-  @Override
-  public int maxBodyBytes() {
-    return MAX_BODY_BYTES;
+  /** Its routes. They need no token, so the server must admit only the node's operators. */
+  public List<Route> routes() {
+    String one = CHANNELS + "/{name}";
+    return List.of(
+        route(Route.get(CHANNELS, "listChannels", "List the channels."), call -> list()),
+        route(
+            Route.post(CHANNELS, "joinChannel", "Approve a channel.")
+                .header(CONTENT_TYPE, "A form with the genesis block.")
+                .accepts(byte[].class),
+            this::join),
+        route(
+            Route.get(one, "describeChannel", "Describe a channel."),
+            call -> describe(channel(call), OK, List.of())),
+        route(
+            Route.delete(one, "removeChannel", "Withdraw an approval."),
+            call -> remove(channel(call))));
   }
 
-  @Override
-  public FullHttpResponse answer(FullHttpRequest request) {
-    if (request.headers().contains(HttpHeaderNames.ORIGIN)) {
-      return Responses.error(HttpResponseStatus.FORBIDDEN, "requests from web pages are refused");
-    }
-    String path = Responses.path(request);
-    HttpMethod method = request.method();
-    try {
-      if (path.equals(CHANNELS)) {
-        if (method.equals(HttpMethod.GET)) {
-          return list();
-        }
-        return method.equals(HttpMethod.POST)
-            ? join(request)
-            : Responses.notAllowed("invalid request method: " + method, "GET, POST");
-      }
-      String name = path.startsWith(CHANNELS + "/") ? path.substring(CHANNELS.length() + 1) : "/";
-      if (name.contains("/")) {
-        return Responses.error(NOT_FOUND, "this orderer serves only " + CHANNELS + "[/NAME]");
-      }
-      if (!ChannelConfig.isChannelId(name)) {
-        return Responses.error(
-            BAD_REQUEST, "invalid channel ID: use small letters, digits, dots and dashes");
-      }
-      if (method.equals(HttpMethod.GET)) {
-        return describe(name, OK, List.of());
-      }
-      return method.equals(HttpMethod.DELETE)
-          ? remove(name)
-          : Responses.notAllowed("invalid request method: " + method, "GET, DELETE");
-    } catch (RefusedException e) {
-      return Responses.error(BAD_REQUEST, String.valueOf(e.getMessage()));
-    } catch (IOException e) {
-      return Responses.error(
-          HttpResponseStatus.SERVICE_UNAVAILABLE, String.valueOf(e.getMessage()));
-    }
+  private interface Handler {
+    Response answer(Request call) throws IOException, RefusedException;
   }
 
-  private FullHttpResponse list() throws IOException {
+  private static Route route(Route.Builder route, Handler handler) {
+    return route
+        .open()
+        .blocking(
+            call -> {
+              try {
+                return handler.answer(call);
+              } catch (RefusedException e) {
+                return Responses.error(BAD_REQUEST, String.valueOf(e.getMessage()));
+              } catch (IOException e) {
+                return Responses.error(
+                    HttpResponseStatus.SERVICE_UNAVAILABLE, String.valueOf(e.getMessage()));
+              }
+            });
+  }
+
+  private static String channel(Request call) throws RefusedException {
+    String name = call.path("name");
+    if (!ChannelConfig.isChannelId(name)) {
+      throw new RefusedException("invalid channel ID: use small letters, digits, dots and dashes");
+    }
+    return name;
+  }
+
+  private Response list() throws IOException {
     ObjectNode body = Responses.object().putNull("systemChannel").putNull("channels");
     List<Info> all = channels.list();
     if (!all.isEmpty()) { // Fabric writes null for no channels
@@ -126,7 +131,7 @@ public final class ParticipationApi implements HttpEndpoint.Handler {
     return Responses.object().put("name", name).put("url", CHANNELS + "/" + name);
   }
 
-  private FullHttpResponse describe(String name, HttpResponseStatus status, List<String> warnings)
+  private Response describe(String name, HttpResponseStatus status, List<String> warnings)
       throws IOException {
     for (Info info : channels.list()) {
       if (info.name().equals(name)) {
@@ -143,7 +148,7 @@ public final class ParticipationApi implements HttpEndpoint.Handler {
     return Responses.error(NOT_FOUND, "channel does not exist");
   }
 
-  private FullHttpResponse join(FullHttpRequest request) throws IOException, RefusedException {
+  private Response join(Request request) throws IOException, RefusedException {
     ByteString block = configBlock(request);
     String name;
     Outcome outcome;
@@ -154,18 +159,22 @@ public final class ParticipationApi implements HttpEndpoint.Handler {
       throw new RefusedException("invalid join block: " + e.getMessage(), e);
     }
     if (outcome.kind() == Outcome.Kind.EXISTS) {
-      return Responses.notAllowed("cannot join: " + outcome.text(), "GET, DELETE");
+      return Responses.error(
+              HttpResponseStatus.METHOD_NOT_ALLOWED, "cannot join: " + outcome.text())
+          .withHeader("Allow", "GET, DELETE");
     }
     if (!outcome.isAccepted()) {
       throw new RefusedException("cannot join: " + outcome.text());
     }
-    FullHttpResponse response =
-        describe(name, HttpResponseStatus.CREATED, channels.warnings(block));
-    response.headers().set(HttpHeaderNames.LOCATION, CHANNELS + "/" + name);
-    return response;
+    return describe(name, HttpResponseStatus.CREATED, channels.warnings(block))
+        .withHeader("Location", CHANNELS + "/" + name);
   }
 
-  private static ByteString configBlock(FullHttpRequest request) throws RefusedException {
+  private static ByteString configBlock(Request call) throws RefusedException {
+    FullHttpRequest request =
+        new DefaultFullHttpRequest(
+            HttpVersion.HTTP_1_1, HttpMethod.POST, CHANNELS, Unpooled.wrappedBuffer(call.body()));
+    call.header(CONTENT_TYPE).ifPresent(type -> request.headers().set(CONTENT_TYPE, type));
     HttpPostMultipartRequestDecoder form = null;
     try {
       if (!HttpPostRequestDecoder.isMultipart(request)) {
@@ -189,10 +198,10 @@ public final class ParticipationApi implements HttpEndpoint.Handler {
     }
   }
 
-  private FullHttpResponse remove(String name) throws IOException {
+  private Response remove(String name) throws IOException {
     Outcome outcome = channels.remove(name);
     if (outcome.isAccepted()) {
-      return new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.NO_CONTENT);
+      return Response.empty();
     }
     return Responses.error(
         outcome.kind() == Outcome.Kind.NOT_FOUND ? NOT_FOUND : BAD_REQUEST,

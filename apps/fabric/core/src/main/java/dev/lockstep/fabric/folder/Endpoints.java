@@ -2,12 +2,16 @@ package dev.lockstep.fabric.folder;
 
 import dev.lockstep.crypto.Pem;
 import dev.lockstep.fabric.admin.CertificateExpiry;
-import dev.lockstep.fabric.admin.HttpEndpoint;
 import dev.lockstep.fabric.admin.Operations;
-import io.netty.handler.ssl.SslContext;
+import dev.lockstep.fabric.admin.ParticipationApi;
+import dev.lockstep.http.Access;
+import dev.lockstep.http.Bounds;
+import dev.lockstep.http.Route;
+import dev.lockstep.http.WebServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,8 +25,11 @@ import org.jspecify.annotations.Nullable;
 /** The HTTP endpoints of one process, and its daily warning about certificates that expire. */
 @NullMarked
 public final class Endpoints implements AutoCloseable {
+  /** A body is at most a genesis block. */
+  public static final Bounds BOUNDS = new Bounds(8 << 20, 32 << 20, 32, 32, 0);
+
   private final Path folder;
-  private final List<HttpEndpoint> open = new ArrayList<>();
+  private final List<WebServer> open = new ArrayList<>();
   private final Timer timer = new Timer("fabric-certificates", true);
 
   /**
@@ -43,12 +50,12 @@ public final class Endpoints implements AutoCloseable {
         0,
         TimeUnit.DAYS.toMillis(1));
     if (file != null && file.listen != null) {
-      open.add(new HttpEndpoint("operations", address(file.listen), tls(file), operations.api()));
+      start("operations", address(file.listen), file, operations.api().routes());
     }
   }
 
   /** Whoever reaches this endpoint approves for the node, so it is never open to a network. */
-  void startAdmin(@Nullable EndpointFile file, HttpEndpoint.Handler api) throws IOException {
+  void startAdmin(@Nullable EndpointFile file, ParticipationApi api) throws IOException {
     if (file == null || file.listen == null) {
       return;
     }
@@ -59,7 +66,23 @@ public final class Endpoints implements AutoCloseable {
               + file.listen
               + " needs TLS with client certificates, or else a loopback address");
     }
-    open.add(new HttpEndpoint("admin", address, tls(file), api));
+    start("admin", address, file, api.routes());
+  }
+
+  private void start(String name, InetSocketAddress address, EndpointFile file, List<Route> routes)
+      throws IOException {
+    try {
+      open.add(
+          WebServer.start(
+              Access.withoutToken(address, tls(file)),
+              BOUNDS,
+              routes,
+              (route, status, nanos) -> {}));
+    } catch (FileSystemException e) {
+      throw e;
+    } catch (IOException e) {
+      throw new IOException("the " + name + " endpoint: " + e.getMessage(), e);
+    }
   }
 
   private static InetSocketAddress address(String listen) throws IOException {
@@ -74,14 +97,14 @@ public final class Endpoints implements AutoCloseable {
     return address;
   }
 
-  private @Nullable SslContext tls(EndpointFile file) throws IOException {
+  private Access.@Nullable Tls tls(EndpointFile file) {
     if (file.tlsCertificate == null || file.tlsKey == null) {
       return null;
     }
-    return HttpEndpoint.tls(
-        Files.readAllBytes(folder.resolve(file.tlsCertificate)),
-        Files.readAllBytes(folder.resolve(file.tlsKey)),
-        FabricFolder.roots(folder, file.clientRoots()));
+    return new Access.Tls(
+        folder.resolve(file.tlsCertificate),
+        folder.resolve(file.tlsKey),
+        file.clientRoots().stream().map(folder::resolve).toList());
   }
 
   /** The expiry of the first certificate in a file; nothing if no file is named. */
@@ -104,6 +127,6 @@ public final class Endpoints implements AutoCloseable {
   @Override
   public void close() {
     timer.cancel();
-    open.forEach(HttpEndpoint::close);
+    open.forEach(WebServer::close);
   }
 }

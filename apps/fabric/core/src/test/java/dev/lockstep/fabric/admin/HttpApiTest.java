@@ -8,14 +8,16 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.Samples;
 import dev.lockstep.fabric.consortium.Outcome;
+import dev.lockstep.fabric.folder.Endpoints;
 import dev.lockstep.fabric.node.GenesisBlock;
-import io.netty.handler.ssl.SslContext;
+import dev.lockstep.http.Access;
+import dev.lockstep.http.Route;
+import dev.lockstep.http.WebServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +38,7 @@ class HttpApiTest {
           "crypto/ordererOrganizations/ord.example.com/orderers/orderer1.ord.example.com/tls");
 
   private final List<ByteString> joined = new CopyOnWriteArrayList<>();
-  private HttpEndpoint endpoint;
+  private WebServer endpoint;
 
   private final ParticipationApi api =
       new ParticipationApi(
@@ -71,9 +73,14 @@ class HttpApiTest {
             }
           });
 
-  private AdminClient start(SslContext tls, HttpEndpoint.Handler handler) throws IOException {
-    endpoint = new HttpEndpoint("test", new InetSocketAddress("127.0.0.1", 0), tls, handler);
-    return AdminClient.plain(endpoint.port());
+  private AdminClient start(Access.Tls tls, List<Route> routes) throws IOException {
+    endpoint =
+        WebServer.start(
+            Access.withoutToken(new InetSocketAddress("127.0.0.1", 0), tls),
+            Endpoints.BOUNDS,
+            routes,
+            (route, status, nanos) -> {});
+    return AdminClient.plain(endpoint.address().getPort());
   }
 
   @AfterEach
@@ -85,7 +92,7 @@ class HttpApiTest {
 
   @Test
   void joinListAndRemoveAreAnsweredAsFabricDoes() throws Exception {
-    AdminClient client = start(null, api);
+    AdminClient client = start(null, api.routes());
     String named = "{\"name\":\"bft10\",\"url\":\"/participation/v1/channels/bft10\"";
     String info =
         named + ",\"consensusRelation\":\"consenter\",\"status\":\"active\",\"height\":1}";
@@ -105,7 +112,7 @@ class HttpApiTest {
 
   @Test
   void aRemovalWithAConditionIsRefused() throws Exception {
-    AdminClient client = start(null, api);
+    AdminClient client = start(null, api.routes());
     client.join(GENESIS);
     assertThat(
             client.send(client.request(CHANNELS + "/bft10").header("If-Match", "\"1\"").DELETE()))
@@ -116,7 +123,7 @@ class HttpApiTest {
 
   @Test
   void badRequestsChangeNothing() throws Exception {
-    AdminClient client = start(null, api);
+    AdminClient client = start(null, api.routes());
     assertThat(client.join(ByteString.copyFromUtf8("text")))
         .startsWith("400")
         .contains("invalid join block");
@@ -144,23 +151,35 @@ class HttpApiTest {
 
   @Test
   void requestsAndConnectionsAreBounded() throws Exception {
-    start(null, api);
-    try (Socket socket = new Socket("127.0.0.1", endpoint.port())) {
-      String head = "POST " + CHANNELS + " HTTP/1.1\r\nHost: x\r\nContent-Length: 9000000\r\n\r\n";
+    start(null, api.routes());
+    try (Socket socket = new Socket("127.0.0.1", endpoint.address().getPort())) {
+      String head =
+          "POST " + CHANNELS + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9000000\r\n\r\n";
       socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
       assertThat(new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII))
           .isEqualTo("HTTP/1.1 413");
     }
     List<Socket> idle = new ArrayList<>();
-    for (int i = 0; i <= HttpEndpoint.MAX_CONNECTIONS; i++) {
-      idle.add(new Socket("127.0.0.1", endpoint.port()));
+    for (int i = 0; i <= Endpoints.BOUNDS.connections(); i++) {
+      idle.add(new Socket("127.0.0.1", endpoint.address().getPort()));
     }
     Socket oldest = idle.get(0);
     oldest.setSoTimeout(10_000); // less than the time after which any idle connection is closed
     assertThat(oldest.getInputStream().read()).isEqualTo(-1);
-    assertThat(AdminClient.plain(endpoint.port()).get(CHANNELS)).startsWith("200");
+    assertThat(AdminClient.plain(endpoint.address().getPort()).get(CHANNELS)).startsWith("200");
     for (Socket socket : idle) {
       socket.close();
+    }
+  }
+
+  @Test
+  void aPageWhoseNameWasReboundToLoopbackReadsNothing() throws Exception {
+    start(null, api.routes());
+    try (Socket socket = new Socket("127.0.0.1", endpoint.address().getPort())) {
+      String head = "GET " + CHANNELS + " HTTP/1.1\r\nHost: page.example\r\n\r\n";
+      socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
+      assertThat(new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII))
+          .isEqualTo("HTTP/1.1 403");
     }
   }
 
@@ -168,16 +187,15 @@ class HttpApiTest {
   void onlyClientsOfTheNamedAuthorityGetIn() throws Exception {
     Path authority = TLS.resolve("ca.crt");
     start(
-        HttpEndpoint.tls(
-            Files.readAllBytes(TLS.resolve("server.crt")),
-            Files.readAllBytes(TLS.resolve("server.key")),
-            Files.readAllBytes(authority)),
-        api);
-    assertThat(AdminClient.tls(endpoint.port(), authority, TLS).get(CHANNELS)).startsWith("200");
+        new Access.Tls(TLS.resolve("server.crt"), TLS.resolve("server.key"), List.of(authority)),
+        api.routes());
+    assertThat(AdminClient.tls(endpoint.address().getPort(), authority, TLS).get(CHANNELS))
+        .startsWith("200");
     Path peer =
         Samples.path("crypto/peerOrganizations/org1.example.com/peers/peer0.org1.example.com/tls");
     for (Path other : new Path[] {null, peer}) {
-      assertThatThrownBy(() -> AdminClient.tls(endpoint.port(), authority, other).join(GENESIS))
+      assertThatThrownBy(
+              () -> AdminClient.tls(endpoint.address().getPort(), authority, other).join(GENESIS))
           .isInstanceOf(IOException.class);
     }
     assertThat(joined).isEmpty();
@@ -186,8 +204,9 @@ class HttpApiTest {
   @Test
   void theOperationsEndpointReportsFailures() throws Exception {
     Map<String, String> failures = new ConcurrentHashMap<>();
-    AdminClient client = start(null, new OperationsApi(() -> failures, () -> "some_metric 1\n"));
-    for (int i = 0; i <= HttpEndpoint.MAX_CONNECTIONS; i++) { // each gives its permit back
+    AdminClient client =
+        start(null, new OperationsApi(() -> failures, () -> "some_metric 1\n").routes());
+    for (int i = 0; i <= Endpoints.BOUNDS.connections(); i++) { // each gives its permit back
       assertThat(client.get("/healthz")).startsWith("200 {\"status\":\"OK\",\"time\":");
     }
     failures.put("frontend", "it is catching up");

@@ -227,7 +227,7 @@ final class GatewayCommand implements Callable<Integer> {
         listen,
         token,
         hostNames,
-        certificate == null || key == null ? null : new Access.Tls(certificate, key));
+        certificate == null || key == null ? null : new Access.Tls(certificate, key, List.of()));
   }
 
   private int startGroup() throws IOException {
