@@ -35,6 +35,11 @@ final class StateProof {
 
     /** What it had delivered when it first answered in this transfer; -1 until then. */
     long answeredAt = -1;
+
+    /** The claim for which a hash was last begun. A liar may withdraw it before that is done. */
+    Digest tested;
+
+    long testedAt;
   }
 
   private final ViewHistory views;
@@ -72,6 +77,17 @@ final class StateProof {
     judged = views.perPeer(id -> new Judged());
   }
 
+  /** This replica begins to hash its state after an instance. */
+  void onHashing(long instance) {
+    for (int i = 0; i < judged.size(); i++) {
+      Digest claim = candidates.claimOrNull(judged.idAt(i), instance);
+      if (claim != null) {
+        judged.at(i).tested = claim;
+        judged.at(i).testedAt = instance;
+      }
+    }
+  }
+
   /** This replica's own state after an instance. */
   void add(Checkpoint checkpoint, Digest hash) {
     own.put(checkpoint.instance(), hash);
@@ -101,6 +117,7 @@ final class StateProof {
         each -> {
           each.agrees = false;
           each.differs = false;
+          each.testedAt = 0;
         });
   }
 
@@ -112,7 +129,10 @@ final class StateProof {
         continue;
       }
       for (Map.Entry<Long, Digest> mine : own.entrySet()) {
-        Digest claim = candidates.claimOrNull(peer, mine.getKey());
+        Digest claim =
+            mine.getKey() == judged.at(i).testedAt
+                ? judged.at(i).tested
+                : candidates.claimOrNull(peer, mine.getKey());
         if (claim != null && claim.equals(mine.getValue())) {
           judged.at(i).agrees = true;
           judged.at(i).agreedAt = mine.getKey();

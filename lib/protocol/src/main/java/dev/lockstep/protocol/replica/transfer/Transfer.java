@@ -174,7 +174,11 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
 
   @Override
   public void onInstance(long instance) {
-    checkpoints.onDelivered(instance, wantsHash(instance));
+    boolean isWanted = wantsHash(instance);
+    if (isWanted) {
+      proof.onHashing(instance);
+    }
+    checkpoints.onDelivered(instance, isWanted);
   }
 
   private boolean wantsHash(long instance) {
