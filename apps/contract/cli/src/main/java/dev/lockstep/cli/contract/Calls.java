@@ -63,7 +63,7 @@ final class Calls {
           case THROTTLED -> " Wait, or raise --client-gas with 'lockstep contract limits'.";
           // The module has passed the check above.
           case INVALID_MODULE ->
-              " A later version of the service takes it; run 'lockstep view upgrade-service DIR'.";
+              " A later version of the service takes it; run 'lockstep upgrade DIR'.";
           default -> "";
         };
     return subject + result.text().replaceFirst("[.\\s]+$", "") + ". Nothing has changed." + remedy;

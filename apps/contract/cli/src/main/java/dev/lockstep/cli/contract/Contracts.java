@@ -14,8 +14,7 @@ import org.jspecify.annotations.NullMarked;
 /** Calls a group in the way that its version of the service has. */
 @NullMarked
 record Contracts(ContractClient client, boolean isUpgraded) {
-  static final String UPGRADE =
-      "this needs version 2 of the service; run 'lockstep view upgrade-service DIR'";
+  static final String UPGRADE = "this needs version 2 of the service; run 'lockstep upgrade DIR'";
 
   static ContractLimits limitsOf(ContractClient client) {
     return client.limits().orElseThrow(() -> new CommandFailure(UPGRADE));

@@ -69,7 +69,7 @@ record Dangers(ViewChange before, ViewChange after, boolean isRestore) {
             : "may have a value that once had a threshold of " + faults + " or less";
     String upgrade =
         !SecretRule.LATER_OPERATIONS.holdsUnder(before.serviceVersion())
-            ? "run 'lockstep view upgrade-service', and "
+            ? "run 'lockstep upgrade', and "
             : "";
     String reshare =
         protection.info().threshold() <= faults

@@ -83,7 +83,7 @@ final class ManagerCommands {
         .orElseThrow(
             () ->
                 new CommandFailure(
-                    "this needs version 2 of the service; run 'lockstep view upgrade-service DIR'"));
+                    "this needs version 2 of the service; run 'lockstep upgrade DIR'"));
   }
 
   /** A decision on one secret. */
