@@ -79,7 +79,7 @@ class ReleaseFixturesTest {
     if (release.equals("1e4b0723")) {
       // The backup is older than all five changes of the group.
       assertThat(group.json("log @kv/replica-2 verify").path("view").asInt()).isEqualTo(1);
-      assertThat(ClusterDirectory.open(group.path("kv")).view().revoked()).hasSize(1);
+      assertThat(ClusterDirectory.open(group.path("kv")).view().revokedIdentities()).hasSize(1);
     }
   }
 

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Date;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -25,8 +26,7 @@ import java.util.zip.ZipInputStream;
 /** The folders that {@code releases/make-fixtures.sh} wrote with the jar of each release. */
 final class ReleaseFolders {
   private static final Path ROOT = Path.of("src/test/resources/releases");
-  private static final Pattern RELEASE =
-      Pattern.compile("(?m)^\\| (?!0\\.[12] )[\\d.]+ \\| ([0-9a-f]{7,}) \\|");
+  private static final Pattern RELEASE = Pattern.compile("(?m)^\\| commit \\| (.*) \\|$");
   private static final Pattern PORT =
       Pattern.compile("(?m)(port: |127\\.0\\.0\\.1:)(?:25[67]|67)(\\d\\d)\\b");
 
@@ -45,11 +45,16 @@ final class ReleaseFolders {
 
   /** The commits of release 0.3 and later, the newest first, as the manual lists them. */
   static List<String> releases() throws IOException {
-    return RELEASE
-        .matcher(Files.readString(Path.of("../docs/upgrading.md")))
-        .results()
-        .map(row -> row.group(1))
-        .toList();
+    String row =
+        RELEASE
+            .matcher(Files.readString(Path.of("../docs/upgrading.md")))
+            .results()
+            .findFirst()
+            .orElseThrow()
+            .group(1);
+    List<String> commits = new ArrayList<>(Stream.of(row.split(" \\| ")).skip(2).toList());
+    Collections.reverse(commits);
+    return commits;
   }
 
   static List<String> names(String release) throws IOException {

@@ -81,7 +81,8 @@ class SafeDefaultsTest extends GroupTest {
     Files.writeString(group.path("data.csv"), "key,value\n'key,value\n");
 
     assertThat(group.refused("kv @g load @title.csv")).contains("Line 2", "header");
-    assertThat(group.refused("kv @g load @swapped.csv")).contains("order");
+    group.ok("kv @g load @swapped.csv");
+    assertThat(group.ok("kv @g range")).isEqualTo("a\t=1\n");
     group.ok("kv @g load @case.csv");
     group.ok("kv @g load @data.csv");
     assertThat(group.ok("kv @g range")).isEqualTo("'key\tvalue\na\t=1\n");

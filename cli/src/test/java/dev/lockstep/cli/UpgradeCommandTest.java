@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 class UpgradeCommandTest extends GroupTest {
   @ParameterizedTest
-  @ValueSource(strings = {"etcd init @g --founded-under 1", "contract init @g --founded-under 3"})
+  @ValueSource(strings = {"etcd init @g --founded-under 1", "contract init @g --founded-under 2"})
   void itSwitchesTheRulesAndTheApplicationOnceItIsConfirmed(String init) throws Exception {
     group.ok(init + " --replicas 1 --base-port " + group.basePort());
     group.ok("up @g");

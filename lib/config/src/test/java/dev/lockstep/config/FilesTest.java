@@ -365,7 +365,7 @@ class FilesTest {
     Files.writeString(made.clusterFile(), "just text");
     refused("must hold keys and values", () -> ClusterDirectory.open(path()));
     Files.write(made.clusterFile(), new byte[] {(byte) 0xff, (byte) 0xfe, 0, 1});
-    refused("save it as UTF-8", () -> ClusterDirectory.open(path()));
+    refused("not valid UTF-8", () -> ClusterDirectory.open(path()));
     Files.write(made.clusterFile(), new byte[2 << 20]);
     refused("is too long", () -> ClusterDirectory.open(path()));
     Files.write(made.clusterFile(), new byte[0]);

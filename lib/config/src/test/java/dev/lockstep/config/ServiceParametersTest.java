@@ -21,6 +21,11 @@ class ServiceParametersTest {
     return ClusterConfig.builder("test").hosts(KEYS, List.of("a"), 7000);
   }
 
+  /** As the first release founded it, without any parameter. */
+  private static ClusterConfig plain() {
+    return ReservedParameters.foundedUnder(cluster().build(), 1);
+  }
+
   private ClusterConfig read(String yaml) throws IOException {
     return ClusterFile.read(Files.writeString(folder.resolve("cluster.yaml"), yaml));
   }
@@ -41,12 +46,14 @@ class ServiceParametersTest {
     values.forEach(value -> builder.parameter("p" + values.indexOf(value), value));
     ClusterConfig written = builder.build();
     assertThat(read(ClusterFile.write(written))).isEqualTo(written);
-    assertThat(written.withPorts(0, 1, 2).restoredAfter(5).parameters()).hasSize(values.size() + 2);
+    assertThat(
+            ReservedParameters.forService(written.withPorts(0, 1, 2).restoredAfter(5).parameters()))
+        .hasSize(values.size() + 2);
   }
 
   @Test
   void onlyAClusterWithParametersGetsAnotherDigestAndFileVersion() throws IOException {
-    ClusterConfig plain = cluster().build();
+    ClusterConfig plain = plain();
     String yaml = ClusterFile.write(plain);
     assertThat(yaml).doesNotContain("parameters", "version");
     assertThat(ClusterFile.write(cluster().parameter("a", "b").build())).contains("version: 2");
@@ -68,7 +75,7 @@ class ServiceParametersTest {
 
   @Test
   void theRulesAndTheQuotaAreInTheDigestAndHiddenFromServices() throws IOException {
-    String yaml = ClusterFile.write(cluster().build());
+    String yaml = ClusterFile.write(plain());
     ClusterConfig second =
         read(yaml + "parameters: {lockstep.rules: '2', lockstep.quota: '9', a: b}\n");
     assertThat(second.view().rulesVersion()).isEqualTo(2);
@@ -83,7 +90,7 @@ class ServiceParametersTest {
 
   @Test
   void refusesWhatCouldBeMisread() {
-    String yaml = ClusterFile.write(cluster().build());
+    String yaml = ClusterFile.write(plain());
     assertThatThrownBy(() -> read(yaml + "parameters:\n  fee: 1.10\n"))
         .hasMessageContaining("parameters.fee is")
         .hasMessageContaining("in quotes");
@@ -92,6 +99,6 @@ class ServiceParametersTest {
     assertThatThrownBy(cluster().parameter("a b", "")::build).hasMessageContaining("'a b'");
     assertThatThrownBy(cluster().parameter("a", "\ud83d")::build).hasMessageContaining("Unicode");
     assertThatThrownBy(cluster().parameter("a", "x".repeat(65_536))::build)
-        .hasMessageContaining("65537 bytes");
+        .hasMessageContaining("at most 65536");
   }
 }

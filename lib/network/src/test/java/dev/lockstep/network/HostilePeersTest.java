@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.network.NetworkCounters.Event;
 import dev.lockstep.network.wire.Greeting;
 import dev.lockstep.network.wire.GroupId;
+import dev.lockstep.network.wire.WireVersions;
 import dev.lockstep.protocol.bytes.Digest;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
@@ -107,7 +108,8 @@ class HostilePeersTest {
     try (PeerCluster cluster = plaintext(1);
         Stranger stranger = nine(cluster)) {
       assertThat(stranger.receive())
-          .isEqualTo(new Greeting.Refusal(Greeting.Reason.MEMBERSHIP).encode());
+          .isEqualTo(
+              new Greeting.Refusal(Greeting.Reason.MEMBERSHIP).encode(WireVersions.PEERS.newest()));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.lockstep.network;
 
 import dev.lockstep.network.wire.Greeting;
+import dev.lockstep.network.wire.WireVersions;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -68,7 +69,11 @@ final class Stranger implements AutoCloseable {
   }
 
   Stranger greet(Greeting greeting) throws IOException {
-    return frame(greeting.encode());
+    return frame(
+        greeting.encode(
+            greeting instanceof Greeting.ReplicaHello
+                ? WireVersions.PEERS.newest()
+                : Greeting.VERSION));
   }
 
   byte[] receive() throws IOException {

@@ -179,9 +179,9 @@ class TidyTest {
       described.add(message);
       String name = "on" + message;
       for (String handler : row.get(3).replace("`", "").split(", ")) {
-        if (!inbox.contains("void " + name + "(")
-            || source(handler + ".java").isEmpty()
-            || !assembly.contains("  final " + handler + " ")) {
+        boolean exists =
+            !source(handler + ".java").isEmpty() && assembly.contains("  final " + handler + " ");
+        if (!inbox.contains("void " + name + "(") || !(exists || handler.equals("none"))) {
           wrong.add("Inbox." + name + " does not lead to " + handler);
         }
       }

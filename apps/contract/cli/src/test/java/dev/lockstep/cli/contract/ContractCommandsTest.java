@@ -110,13 +110,14 @@ class ContractCommandsTest extends GroupTest {
   }
 
   @Test
-  void aGroupForRelease05KeepsVersion2AndStoreNamesMissingCapabilities() throws IOException {
-    start("--replicas 1 --founded-under 3");
+  void aGroupUnderVersion2KeepsItAndStoreNamesMissingCapabilities() throws IOException {
+    group.ok("contract init @g --replicas 1 --base-port " + group.basePort());
+    group.edit("g/cluster.yaml", text -> text.replaceFirst("(service-version\"?: \")3", "$12"));
+    group.ok("up @g");
     group.ok("contract deployers @g --add client");
-    assertThat(group.json("contract limits @g").path("call_gas").asLong()).isEqualTo(5_000_000);
     Files.write(group.path("long.wasm"), exporting("n".repeat(300)));
-    assertThat(group.refused("contract store @g @long.wasm")).contains("view upgrade-service");
-    group.ok("view upgrade-service @g");
+    assertThat(group.refused("contract store @g @long.wasm")).contains("lockstep upgrade");
+    group.ok("upgrade @g --yes");
     assertThat(group.run("contract store @g @long.wasm").err()).isEmpty();
     Files.write(group.path("needs.wasm"), exporting("requires_iterator", "requires_stargate"));
     assertThat(group.run("contract store @g @needs.wasm").err())

@@ -84,8 +84,8 @@ class TypedRoutesTest extends GroupTest {
     startOne("--founded-under 2");
     assertThat(group.refused("call @g")).contains("no typed service");
     try (RunningGateway gateway = RunningGateway.of(group, "@g")) {
-      assertThat(gateway.command.await("(Only this process.*)")).contains("--to 3");
-      assertThat(group.ok("upgrade @g --yes")).contains("version 3");
+      assertThat(gateway.command.await("(Only this process.*)")).contains("lockstep upgrade");
+      assertThat(group.ok("upgrade @g --yes")).contains("complete");
       assertThat(gateway.ask("PUT", "/v1/kv/a", "1")).startsWith("200");
       assertThat(gateway.ask("DELETE", "/v1/kv/a", null, "If-Match", "*", KEY, "k"))
           .startsWith("200");

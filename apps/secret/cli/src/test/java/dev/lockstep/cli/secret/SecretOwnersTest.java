@@ -50,8 +50,8 @@ class SecretOwnersTest extends GroupTest {
     assertThat(group.refused("view revoke @g leaver")).contains("--give-up db/root");
     assertThat(group.ok("view revoke @g leaver --force")).contains("given up", "db/root");
     assertThat(group.run("secret status @g").out()).contains("NO USABLE OWNER");
-    assertThat(group.refused("secret promote @g db/root client")).contains("upgrade-service");
-    group.ok("view upgrade-service @g");
+    assertThat(group.refused("secret promote @g db/root client")).contains("lockstep upgrade");
+    group.ok("upgrade @g --yes");
     assertThat(group.refused("secret promote @g db/root stranger"))
         .contains("neither an owner nor a reader");
     group.ok("secret promote @g db/root client");
@@ -142,9 +142,9 @@ class SecretOwnersTest extends GroupTest {
   void firstVersionOfTheServiceCannotVouchForEarlierThresholds() throws IOException {
     start(" --replicas 7 --faults 1 --founded-under 2");
     group.ok("secret reshare @g/client-leaver --threshold 3");
-    assertThat(group.refused("view set-faults @g 2")).contains("upgrade-service");
+    assertThat(group.refused("view set-faults @g 2")).contains("lockstep upgrade");
     assertThat(group.json("secret status @g").get("possibly_exposed")).hasSize(1);
-    group.ok("view upgrade-service @g");
+    group.ok("upgrade @g --yes");
     group.ok("secret reshare @g/client-leaver db/root");
     assertThat(group.refused("view set-faults @g 2")).contains("new value");
     Files.writeString(group.path("value"), "hunter3");
