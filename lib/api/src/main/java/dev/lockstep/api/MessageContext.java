@@ -47,6 +47,8 @@ public final class MessageContext {
    * @param nonceSeed from which {@link MessageContext#random} follows
    * @param serviceVersion see {@link MessageContext#serviceVersion}
    * @param rulesVersion see {@link MessageContext#rulesVersion}
+   * @param numberFloor above all numbers of the histories that restores have discarded, or 0; see
+   *     {@link MessageContext#nextNumber}
    */
   public record BatchContext(
       long instance,
@@ -55,7 +57,20 @@ public final class MessageContext {
       long timestampMicros,
       long nonceSeed,
       int serviceVersion,
-      int rulesVersion) {
+      int rulesVersion,
+      long numberFloor) {
+    /** In a group that was never restored. */
+    public BatchContext(
+        long instance,
+        long regency,
+        int leader,
+        long timestampMicros,
+        long nonceSeed,
+        int serviceVersion,
+        int rulesVersion) {
+      this(instance, regency, leader, timestampMicros, nonceSeed, serviceVersion, rulesVersion, 0);
+    }
+
     /** Under version 1 of the group's rules. */
     public BatchContext(
         long instance,
@@ -76,13 +91,40 @@ public final class MessageContext {
     /** The same under another version of the service. */
     public BatchContext withServiceVersion(int version) {
       return new BatchContext(
-          instance, regency, leader, timestampMicros, nonceSeed, version, rulesVersion);
+          instance,
+          regency,
+          leader,
+          timestampMicros,
+          nonceSeed,
+          version,
+          rulesVersion,
+          numberFloor);
     }
 
     /** The same under another version of the group's rules. */
     public BatchContext withRulesVersion(int version) {
       return new BatchContext(
-          instance, regency, leader, timestampMicros, nonceSeed, serviceVersion, version);
+          instance,
+          regency,
+          leader,
+          timestampMicros,
+          nonceSeed,
+          serviceVersion,
+          version,
+          numberFloor);
+    }
+
+    /** The same after a restore. */
+    public BatchContext withNumberFloor(long floor) {
+      return new BatchContext(
+          instance,
+          regency,
+          leader,
+          timestampMicros,
+          nonceSeed,
+          serviceVersion,
+          rulesVersion,
+          floor);
     }
   }
 
@@ -157,6 +199,16 @@ public final class MessageContext {
    */
   public int rulesVersion() {
     return batch.rulesVersion();
+  }
+
+  /**
+   * The next value of a counter whose values clients keep, such as a version or a fencing token.
+   * Usually that is {@code last + 1}. After a restore it jumps above all that the discarded history
+   * has given out, to about 2^51. That holds for a counter that rises less than a million times a
+   * second.
+   */
+  public long nextNumber(long last) {
+    return Math.max(last, batch.numberFloor()) + 1;
   }
 
   /** Position of the command in its batch, from 0. */

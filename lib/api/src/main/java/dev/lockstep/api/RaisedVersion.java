@@ -14,4 +14,9 @@ record RaisedVersion(VersionedService service, int version) implements Versioned
   public void onUpgrade(int next) {
     service.onUpgrade(next);
   }
+
+  @Override
+  public void onUpgrade(int next, long numberFloor) {
+    service.onUpgrade(next, numberFloor);
+  }
 }

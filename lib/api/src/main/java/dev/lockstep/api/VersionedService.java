@@ -38,6 +38,14 @@ public interface VersionedService {
   default void onUpgrade(int version) {}
 
   /**
+   * What the replica calls. Override this one for a migration that gives out {@linkplain
+   * MessageContext#nextNumber numbers}: they must be above the floor.
+   */
+  default void onUpgrade(int version, long numberFloor) {
+    onUpgrade(version);
+  }
+
+  /**
    * The service itself, the first versioned one that it {@linkplain ServiceWrapper wraps}, or else
    * version 1. The version of a {@link StoredService} is at least the newest one in its types.
    */

@@ -22,6 +22,12 @@ public final class Generations {
    */
   private static final long MARK = 0x4341_5252_4900_0000L;
 
+  /** As {@link #MARK}, and the id's last word is the {@link #numberFloor}. */
+  private static final long FLOOR_MARK = 0x464c_4f4f_5200_0000L;
+
+  /** What a restore adds to the last floor if its clock is not past that. */
+  private static final long FLOOR_STEP = 1L << 40;
+
   private static final long FIELDS = 0xff_ffff;
   private static final long COUNT = 0xffff;
   private static final int MAX_VERSION = 0xff;
@@ -44,20 +50,44 @@ public final class Generations {
    *
    * @param ended the group so far, whose later restores the backup may not know
    * @param carried for how many instances the survivors of a lost quorum had voted
+   * @param nowMicros the time of the restore
    */
-  public static Digest newId(Domains ended, View first, int carried) {
+  public static Digest newId(Domains ended, View first, int carried, long nowMicros) {
     Digest id = newId(ended.now());
+    long lastFloor = ended.restored().stream().mapToLong(Generations::floor).max().orElse(0);
     long version =
         restoredVersions(ended, first).stream()
             .mapToInt(each -> Math.min(each, MAX_VERSION))
             .min()
             .orElse(0);
     long fields = version << Short.SIZE | carried;
-    return fields == 0 ? id : new Digest(id.a(), MARK | fields, id.c(), id.d());
+    return new Digest(
+        id.a(),
+        FLOOR_MARK | fields,
+        id.c(),
+        nowMicros > lastFloor ? nowMicros : lastFloor + FLOOR_STEP);
   }
 
   private static long fields(Domains.Restored restore) {
-    return (restore.id().b() & ~FIELDS) == MARK ? restore.id().b() & FIELDS : 0;
+    return has(restore, MARK) || has(restore, FLOOR_MARK) ? restore.id().b() & FIELDS : 0;
+  }
+
+  private static boolean has(Domains.Restored restore, long mark) {
+    return (restore.id().b() & ~FIELDS) == mark;
+  }
+
+  private static long floor(Domains.Restored restore) {
+    return has(restore, FLOOR_MARK) ? restore.id().d() : 0;
+  }
+
+  /**
+   * What the numbers that a service gives out at this instance must exceed: the time of the last
+   * restore in microseconds. A counter that began below one floor has not reached the next, even if
+   * the restore knows nothing of the history that it discards.
+   */
+  public static long numberFloor(Domains group, long instance) {
+    int restores = restoresBeforeRequests(group, instance);
+    return restores == 0 ? 0 : floor(group.restored().get(restores - 1));
   }
 
   /**
@@ -114,8 +144,9 @@ public final class Generations {
     if (group.restored().isEmpty()) {
       return false;
     }
-    Digest id = group.restored().get(group.restored().size() - 1).id();
-    return id.c() == generation.c() && id.d() == generation.d();
+    Domains.Restored last = group.restored().get(group.restored().size() - 1);
+    return last.id().c() == generation.c()
+        && (has(last, FLOOR_MARK) || last.id().d() == generation.d());
   }
 
   /** The last instance that two generations of one group share. */

@@ -16,7 +16,7 @@ class GenerationsTest {
   private static final Domains FOUNDED = CLUSTER.domains();
 
   private static Domains restored(Domains before, long after, int carried) {
-    return before.restoredAfter(after, Generations.newId(before, FIRST, carried));
+    return before.restoredAfter(after, Generations.newId(before, FIRST, carried, 1000));
   }
 
   @Test
@@ -40,7 +40,7 @@ class GenerationsTest {
 
   @Test
   void aRestoreRemembersTheVersionOfOneThatItUndoes() {
-    Digest id = Generations.newId(restored(FOUNDED, 20, 0), FIRST, 2);
+    Digest id = Generations.newId(restored(FOUNDED, 20, 0), FIRST, 2, 1000);
     Domains now = FOUNDED.restoredAfter(10, id);
     View upgraded = FIRST.raisedTo(Extensions.ofService(3));
     assertThat(Generations.restoredVersions(now, upgraded)).containsExactly(1);
@@ -81,11 +81,21 @@ class GenerationsTest {
     Domains now =
         new Domains(
             FOUNDED.founding(),
-            List.of(new Domains.Restored(10, Generations.newId(FOUNDED, FIRST, 2), next)));
+            List.of(new Domains.Restored(10, Generations.newId(FOUNDED, FIRST, 2, 1000), next)));
     assertThat(Generations.viewOfRequests(now, 10, FIRST, null)).isSameAs(FIRST);
     assertThat(Generations.viewOfRequests(now, 12, next, FIRST)).isSameAs(FIRST);
     assertThat(Generations.viewOfRequests(now, 13, next, FIRST)).isSameAs(next);
     assertThat(Generations.viewOfRequests(restored(FOUNDED, 20, 2), 21, next, FIRST))
         .isSameAs(next);
+  }
+
+  @Test
+  void eachRestoreHasAHigherFloorWhichBeginsAfterItsCarriedInstances() {
+    Domains once = FOUNDED.restoredAfter(10, Generations.newId(FOUNDED, FIRST, 2, 5_000));
+    assertThat(Generations.numberFloor(once, 12)).isZero();
+    assertThat(Generations.numberFloor(once, 13)).isEqualTo(5_000);
+    // An older backup drops the entry of that restore, and this machine's clock is behind.
+    Domains twice = FOUNDED.restoredAfter(4, Generations.newId(once, FIRST, 0, 3_000));
+    assertThat(Generations.numberFloor(twice, 5)).isGreaterThan(1L << 40);
   }
 }

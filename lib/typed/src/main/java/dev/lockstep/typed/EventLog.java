@@ -1,8 +1,10 @@
 package dev.lockstep.typed;
 
+import dev.lockstep.api.DiscardedNumbers;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -20,8 +22,31 @@ public final class EventLog<E> {
   /** More than one, so that a log shrinks if later code keeps fewer events. */
   private static final int REMOVED_PER_APPEND = 2;
 
-  /** The log holds the positions after {@code removed}, up to {@code last}. */
-  private record Span(long removed, long last) {}
+  /**
+   * The log holds the positions after {@code removed}, up to {@code last}, without those that
+   * restores have skipped. Stored as the two numbers, and two more for each gap.
+   */
+  private record Span(long removed, long last, DiscardedNumbers skipped) {
+    byte[] encode() {
+      ByteBuffer out =
+          ByteBuffer.allocate(2 * Long.BYTES * (1 + skipped.gaps().size()))
+              .putLong(removed)
+              .putLong(last);
+      skipped.gaps().forEach(gap -> out.putLong(gap.kept()).putLong(gap.next()));
+      return out.array();
+    }
+
+    static Span decode(byte[] stored) {
+      ByteBuffer in = ByteBuffer.wrap(stored);
+      long removed = in.getLong();
+      long last = in.getLong();
+      DiscardedNumbers skipped = DiscardedNumbers.NONE;
+      while (in.hasRemaining()) {
+        skipped = skipped.afterStep(in.getLong(), in.getLong());
+      }
+      return new Span(removed, last, skipped);
+    }
+  }
 
   private final Scope scope;
   private final String name;
@@ -45,8 +70,8 @@ public final class EventLog<E> {
   }
 
   /**
-   * Adds an event of at most 256 KiB, and returns its position. Readers see it once the call has
-   * succeeded.
+   * Adds an event of at most 256 KiB, and returns its position. That is one more than the last,
+   * except after a restore. Readers see it once the call has succeeded.
    */
   public long append(E event) {
     scope.writing(name);
@@ -56,9 +81,12 @@ public final class EventLog<E> {
           "an event of '" + name + "' has " + json.length + " bytes; the limit is 256 KiB");
     }
     Span span = span();
-    long position = span.last + 1;
+    long position = scope.nextNumber(span.last);
     scope.store.put(key(position), json);
-    remove(new Span(span.removed, position), position - keep, REMOVED_PER_APPEND);
+    DiscardedNumbers skipped = span.skipped.afterStep(span.last, position);
+    long surplus = skipped.countAfter(span.removed, position) - keep;
+    remove(
+        new Span(span.removed, position, skipped), position, Math.min(surplus, REMOVED_PER_APPEND));
     return position;
   }
 
@@ -72,18 +100,32 @@ public final class EventLog<E> {
     return remove(span(), position, limit);
   }
 
-  private int remove(Span span, long upTo, int limit) {
+  private int remove(Span span, long upTo, long limit) {
+    long removed = span.removed;
     int count = 0;
-    while (count < limit && span.removed + count < Math.min(upTo, span.last)) {
-      scope.store.delete(key(span.removed + ++count));
+    for (; count < limit && span.skipped.following(removed) <= Math.min(upTo, span.last); count++) {
+      removed = span.skipped.following(removed);
+      scope.store.delete(key(removed));
     }
-    scope.store.put(spanKey, StoreLayout.bytes(span.removed + count, span.last));
+    scope.store.put(spanKey, new Span(removed, span.last, span.skipped).encode());
     return count;
   }
 
   /** The position of the oldest event that is kept; one more than {@link #last} if none is. */
   public long first() {
-    return span().removed + 1;
+    Span span = span();
+    return span.skipped.following(span.removed);
+  }
+
+  /** The position of the last event that was removed, or 0. */
+  long removed() {
+    return span().removed;
+  }
+
+  /** If a restore has discarded the event at a position, the last one that it kept. */
+  OptionalLong commonEnd(long position) {
+    Span span = span();
+    return span.skipped.afterStep(span.last, scope.nextNumber(span.last)).commonEnd(position);
   }
 
   /**
@@ -135,8 +177,7 @@ public final class EventLog<E> {
 
   private Span span() {
     byte[] stored = scope.store.get(spanKey);
-    ByteBuffer in = ByteBuffer.wrap(stored == null ? StoreLayout.bytes(0, 0) : stored);
-    return new Span(in.getLong(), in.getLong());
+    return stored == null ? new Span(0, 0, DiscardedNumbers.NONE) : Span.decode(stored);
   }
 
   private byte[] key(long position) {

@@ -6,6 +6,7 @@ import dev.lockstep.api.ClientIdentity;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Field;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -102,15 +103,26 @@ final class EventLogs {
         found.mayRead.test(new ClientIdentity(scope.caller())),
         "forbidden",
         "this client may not read " + named);
-    long first = found.log.first();
+    OptionalLong commonEnd = found.log.commonEnd(query.after);
+    if (commonEnd.isPresent()) {
+      throw new RefusedException(
+          EventReader.DISCARDED,
+          "a restore has discarded position "
+              + query.after
+              + " of "
+              + named
+              + "; the common history ends at position "
+              + commonEnd.getAsLong());
+    }
+    long removed = found.log.removed();
     long last = found.log.last();
     TypedService.require(
-        query.after == EventReader.OLDEST || query.after >= first - 1,
+        query.after == EventReader.OLDEST || query.after >= removed,
         EventReader.TRIMMED,
-        named + " no longer has the events before position " + first);
+        named + " no longer has the events before position " + found.log.first());
     TypedService.require(
         query.after <= last, EventReader.AHEAD, named + " ends at position " + last);
-    return page(found.log, Math.max(query.after, first - 1), query.limit);
+    return page(found.log, Math.max(query.after, removed), query.limit);
   }
 
   private static Query query(byte[] command, int from) {
@@ -130,13 +142,14 @@ final class EventLogs {
   private static byte[] page(EventLog<?> log, long after, int limit) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.writeBytes(TypedCalls.OK.getBytes(UTF_8));
+    int[] left = {limit};
     log.scan(
         after,
         (position, json) -> {
           out.writeBytes((position + " ").getBytes(UTF_8));
           out.writeBytes(json);
           out.write('\n');
-          return position - after < limit && out.size() < PAGE_BYTES;
+          return --left[0] > 0 && out.size() < PAGE_BYTES;
         });
     return out.toByteArray();
   }

@@ -42,6 +42,11 @@ public final class EventReader<E> {
   /** The code of the refusal when the log has not reached the given position. */
   public static final String AHEAD = "position-ahead";
 
+  /**
+   * The code of a refusal: a restore has discarded that event. The message names the last kept one.
+   */
+  public static final String DISCARDED = "position-discarded";
+
   private static final long IDLE_MILLIS = 200;
 
   private final String log;

@@ -45,6 +45,7 @@ final class Scope {
   private boolean isTimer;
   private boolean hasBegun;
   private int version = 1;
+  private long migrationFloor;
 
   Scope(SortedStore store) {
     this.store = store;
@@ -62,6 +63,16 @@ final class Scope {
     hasBegun = true;
     pushes.clear();
     overdue.clear();
+  }
+
+  void beginMigration(int nextVersion, long numberFloor) {
+    begin(null, nextVersion, false);
+    migrationFloor = numberFloor;
+  }
+
+  /** See {@link MessageContext#nextNumber}. */
+  long nextNumber(long last) {
+    return context == null ? Math.max(last, migrationFloor) + 1 : context.nextNumber(last);
   }
 
   /** Undoes the action's writes and pushes if it throws. Calls may be nested. */

@@ -199,6 +199,14 @@ public abstract class TypedService extends StoredService
   }
 
   /**
+   * The next value of a counter whose values clients keep, in place of {@code last + 1}. See {@link
+   * MessageContext#nextNumber}.
+   */
+  protected long nextNumber(long last) {
+    return scope.nextNumber(last);
+  }
+
+  /**
    * Runs one step of a call, all or nothing. If it throws, its writes, timers, events and pushes
    * are undone, and those of the rest of the call stay.
    *
@@ -247,7 +255,12 @@ public abstract class TypedService extends StoredService
 
   @Override
   public final void onUpgrade(int version) {
-    scope.begin(null, version, false);
+    onUpgrade(version, 0);
+  }
+
+  @Override
+  public final void onUpgrade(int version, long numberFloor) {
+    scope.beginMigration(version, numberFloor);
     try {
       scope.writing(Shapes.METHODS);
       migrate(version);

@@ -119,6 +119,24 @@ class EventLogTest {
   }
 
   @Test
+  void readerOfADiscardedHistoryIsToldWhereTheCommonOneEnds() {
+    say(3);
+    contexts.restored();
+    long next = chat.say("new");
+    say(2);
+    assertThat(next).isGreaterThan(1L << 30);
+    assertThatThrownBy(() -> reader.page(5, 1).join()).hasMessageContaining("ends at position 3");
+    assertRefused(reader, 5, 1, EventReader.DISCARDED);
+    assertThat(positions(2, 2)).containsExactly(3L, next);
+    assertThat(positions(EventReader.OLDEST, 10)).containsExactly(2L, 3L, next, next + 1, next + 2);
+    say(2);
+    assertThat(service.said.first()).isEqualTo(next);
+    assertThat(positions(3, 1)).containsExactly(next);
+    assertThat(chat.trim(next)).isOne();
+    assertRefused(reader, 3, 1, EventReader.TRIMMED);
+  }
+
+  @Test
   void requestsAreCheckedAndBounded() {
     Invoker stranger = contexts.invoker(service, STRANGER, (to, push) -> {});
     assertRefused(EventReader.ofJson("said", stranger), 9, 1, "forbidden");

@@ -220,7 +220,8 @@ final class CheckedService<S extends Executable & Recoverable> {
             read.timestampMicros(),
             0,
             read.serviceVersion(),
-            read.rulesVersion());
+            read.rulesVersion(),
+            read.batch().numberFloor());
     Result ordered =
         execute(
             copy.service,

@@ -49,9 +49,15 @@ public final class TestContexts {
     for (int from = Math.max(last.serviceVersion(), service.oldestVersion());
         from < version;
         from++) {
-      service.onUpgrade(from + 1);
+      service.onUpgrade(from + 1, last.numberFloor());
     }
     last = last.withServiceVersion(version);
+  }
+
+  /** The group is restored from a backup, so {@link MessageContext#nextNumber} jumps ahead. */
+  public void restored() {
+    long now = ChronoUnit.MICROS.between(Instant.EPOCH, clock.instant());
+    last = last.withNumberFloor(Math.max(now, last.numberFloor() + Integer.MAX_VALUE));
   }
 
   /** The next ordered command of {@link #CLIENT}. */
@@ -75,7 +81,8 @@ public final class TestContexts {
             Math.max(now, last.timestampMicros() + 1),
             seeds.nextLong(),
             last.serviceVersion(),
-            last.rulesVersion());
+            last.rulesVersion(),
+            last.numberFloor());
     List<MessageContext> contexts = new ArrayList<>();
     for (UUID client : clients) {
       contexts.add(new MessageContext(last, client, SESSION, ++sequence, contexts.size()));

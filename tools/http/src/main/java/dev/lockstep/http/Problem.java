@@ -141,7 +141,7 @@ public final class Problem extends RuntimeException {
       case "forbidden" -> 403;
       case RefusedException.UNKNOWN_METHOD, "not-found" -> 404;
       case "conflict" -> 409;
-      case EventReader.TRIMMED -> 410;
+      case EventReader.TRIMMED, EventReader.DISCARDED -> 410;
       case RefusedException.SERVICE_THREW -> 500;
       case TypedService.QUOTA_EXCEEDED -> 507;
       default -> 422;

@@ -155,6 +155,7 @@ public final class OfflineReplica {
         if (stored != null) {
           stored.start(segments, failure::complete);
         }
+        executor.setGenerations(given.cluster.domains());
         executor.setListener(setup.prepareService());
         given.state.onUnverified();
 

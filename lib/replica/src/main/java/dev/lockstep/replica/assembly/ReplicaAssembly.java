@@ -130,6 +130,7 @@ public final class ReplicaAssembly {
     executor.setListener(given.prepareService());
     timer = new ServiceTimer(given.service(), this::tellDeadline);
     executor.setTimer(timer);
+    executor.setGenerations(given.domains());
     executor.setKeys(new KeyTable(given.rules().delivery()));
     executor.start();
     serviceWatch.begin(environment.queue("watch"));

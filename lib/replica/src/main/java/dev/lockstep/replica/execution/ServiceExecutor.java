@@ -6,11 +6,13 @@ import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.api.TimedService;
+import dev.lockstep.config.Generations;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.replica.checkpoint.HostPart;
 import dev.lockstep.protocol.rules.DeliveryRule;
+import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.checkpoints.OwnCheckpoint;
 import dev.lockstep.replica.checkpoints.StartCheckpoint;
@@ -57,6 +59,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -139,6 +142,7 @@ public final class ServiceExecutor {
   private EffectDigests effects;
   private ServiceVersions versions;
   private ServiceTimer timer;
+  private LongUnaryOperator numberFloors = instance -> 0;
   private CommandMarker marker = CommandMarker.inMemory();
   private MessageContext.BatchContext last = new MessageContext.BatchContext(0, 0, 0, 0, 0);
 
@@ -196,6 +200,11 @@ public final class ServiceExecutor {
   /** Set it before the start. */
   public void setTimer(ServiceTimer own) {
     timer = own;
+  }
+
+  /** Set them before the start. */
+  public void setGenerations(Domains domains) {
+    numberFloors = instance -> Generations.numberFloor(domains, instance);
   }
 
   /** Set it before the start. */
@@ -492,7 +501,9 @@ public final class ServiceExecutor {
 
   /** What reads are told of the last batch; who led is known again after the next one. */
   private void startAfter(long instance, long timeMicros) {
-    last = new MessageContext.BatchContext(instance, 0, 0, timeMicros, 0);
+    last =
+        new MessageContext.BatchContext(instance, 0, 0, timeMicros, 0)
+            .withNumberFloor(numberFloors.applyAsLong(instance));
   }
 
   private void fix(OwnCheckpoint taking) {
@@ -577,7 +588,9 @@ public final class ServiceExecutor {
     listener.beforeBatch(delivery);
     effects.begin(delivery);
     long setBack = last.timestampMicros() - delivery.timestampMicros();
-    last = BatchExecution.contextOf(delivery);
+    last =
+        BatchExecution.contextOf(delivery)
+            .withNumberFloor(numberFloors.applyAsLong(delivery.instance()));
     last =
         last.withServiceVersion(
             versions.enter(inForce, last, thrown.isVerified(), marker, migrationUndo));

@@ -191,7 +191,7 @@ public final class ServiceVersions {
     while (done < to && failure.isEmpty()) {
       marker.enter(new MessageContext(batch, new UUID(0, 0), 0, 0, RunningCommand.UPGRADE), 1);
       try (Snapshot earlier = goesOn ? undo.snapshot() : null) {
-        failure = migrate(done + 1, batch.instance());
+        failure = migrate(done + 1, batch);
         marker.leave();
         if (failure.isEmpty()) {
           done++;
@@ -208,14 +208,14 @@ public final class ServiceVersions {
   }
 
   /** Returns why it failed, or nothing. */
-  private String migrate(int version, long instance) {
+  private String migrate(int version, MessageContext.BatchContext batch) {
     try {
-      service.onUpgrade(version);
+      service.onUpgrade(version, batch.numberFloor());
       return "";
     } catch (Exception | AssertionError | StackOverflowError e) {
       LOG.debug("onUpgrade({}) threw", version, e);
       return "the service's onUpgrade(%d) fails at instance %d with %s%s"
-          .formatted(version, instance, e, origin(e));
+          .formatted(version, batch.instance(), e, origin(e));
     }
   }
 

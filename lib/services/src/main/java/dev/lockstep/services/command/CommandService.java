@@ -74,6 +74,11 @@ public abstract class CommandService implements Service, DiskReserve {
     }
   }
 
+  /** See {@link MessageContext#nextNumber}. For the command that is being executed. */
+  protected long nextNumber(long last) {
+    return current.nextNumber(last);
+  }
+
   @Override
   public final byte[] executeOrdered(byte[] command, MessageContext context) {
     current = context;

@@ -18,5 +18,8 @@ public enum Status {
    * The write would take the state above its quota; nothing was changed. Sent as {@link #TOO_LARGE}
    * with this status in a byte after the reason, so that older clients still show the reason.
    */
-  QUOTA_EXCEEDED
+  QUOTA_EXCEEDED,
+
+  /** The command names a version that a restore has discarded. */
+  DISCARDED
 }

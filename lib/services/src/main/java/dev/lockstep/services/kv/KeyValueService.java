@@ -1,5 +1,6 @@
 package dev.lockstep.services.kv;
 
+import dev.lockstep.api.DiscardedNumbers;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.ByteReader;
@@ -13,15 +14,17 @@ import dev.lockstep.services.kv.Entries.Stored;
 import dev.lockstep.services.tree.CowTree;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
  * A sorted map from byte strings to byte strings. Keys are ordered byte by byte, unsigned. Each
- * write gives its entry a version: 1 more than that of the write before it, to whichever key.
- * Called by {@link KeyValueStore}.
+ * write gives its entry a version: 1 more than that of the write before it, to whichever key. After
+ * a restore it jumps ahead. Called by {@link KeyValueStore}.
  */
 public final class KeyValueService extends QuotaService {
   /** The longest key. */
@@ -41,10 +44,14 @@ public final class KeyValueService extends QuotaService {
   /** What an entry counts towards the quota beside its key and value. Must never change. */
   private static final int ENTRY_HEAP_BYTES = 96;
 
+  /** Only a restore takes versions this far. */
+  private static final long RESTORED_VERSIONS = 1L << 48;
+
   private static final long COUNTED_BYTES_MAX = 256L << 20;
 
   private final Entries entries;
   private long lastVersion;
+  private DiscardedNumbers skipped = DiscardedNumbers.NONE;
 
   /** A service that keeps its entries on the heap. */
   public KeyValueService() {
@@ -152,7 +159,9 @@ public final class KeyValueService extends QuotaService {
 
   private long write(byte[] key, byte[] value) throws RefusedException {
     resize(cost(key, value) - cost(key, entries.length(key)));
-    lastVersion++;
+    long next = nextNumber(lastVersion);
+    skipped = skipped.afterStep(lastVersion, next);
+    lastVersion = next;
     entries.put(key, new Stored(value, lastVersion));
     return lastVersion;
   }
@@ -182,6 +191,9 @@ public final class KeyValueService extends QuotaService {
           case VALUE -> stored != null && Arrays.equals(stored.value(), expectedValue);
           case VERSION -> stored != null && stored.version() == expectedVersion;
         };
+    if (!met && KINDS[kind] == Expectation.Kind.VERSION) {
+      requireNotDiscarded(expectedVersion);
+    }
     long version = stored == null ? 0 : stored.version();
     if (met && value != null) {
       version = write(key, value);
@@ -190,6 +202,20 @@ public final class KeyValueService extends QuotaService {
       version = 0;
     }
     reply.flag(met).i64(version);
+  }
+
+  private void requireNotDiscarded(long version) throws RefusedException {
+    OptionalLong commonEnd =
+        skipped.afterStep(lastVersion, nextNumber(lastVersion)).commonEnd(version);
+    if (commonEnd.isPresent()) {
+      throw new RefusedException(
+          Status.DISCARDED,
+          "A restore has discarded version "
+              + version
+              + ". The common history ends at version "
+              + commonEnd.getAsLong()
+              + ".");
+    }
   }
 
   /** The number of entries. This and the following methods are for services that wrap this one. */
@@ -235,6 +261,7 @@ public final class KeyValueService extends QuotaService {
    */
   public void adopt(List<KeyValueStore.Entry> adopted, long theirLastVersion) {
     lastVersion = Math.max(lastVersion, theirLastVersion);
+    skipped = DiscardedNumbers.NONE; // the other store may have given them out
     for (KeyValueStore.Entry entry : adopted) {
       discard(entry.key());
       entries.put(entry.key(), new Stored(entry.value(), entry.version()));
@@ -340,12 +367,15 @@ public final class KeyValueService extends QuotaService {
    * {@inheritDoc}
    *
    * <p>Takes constant time. i64 last version, i64 number of entries, then the entries in the order
-   * of their keys: bytes key, bytes value, i64 version. Entries in a store are not listed.
+   * of their keys: bytes key, bytes value, i64 version. Entries in a store are not listed. If the
+   * last version is 2^48 or more, an i64 count and that many pairs of i64 follow: the versions
+   * before and after each jump.
    */
   @Override
   public Snapshot snapshot() {
     Entries.Frozen frozen = entries.freeze();
     long frozenVersion = lastVersion;
+    DiscardedNumbers frozenSkipped = skipped;
     SnapshotHeader header = snapshotHeader();
     Runnable quota = quotaReverter();
     Snapshot content =
@@ -353,12 +383,20 @@ public final class KeyValueService extends QuotaService {
           SnapshotOutput out = header.writeTo(stream);
           out.i64(frozenVersion);
           frozen.writeTo(out);
+          if (frozenVersion >= RESTORED_VERSIONS) {
+            out.i64(frozenSkipped.gaps().size());
+            for (DiscardedNumbers.Gap gap : frozenSkipped.gaps()) {
+              out.i64(gap.kept());
+              out.i64(gap.next());
+            }
+          }
           out.flush();
         };
     return content.revertedBy(
         () -> {
           frozen.revert();
           lastVersion = frozenVersion;
+          skipped = frozenSkipped;
           quota.run();
         });
   }
@@ -387,6 +425,11 @@ public final class KeyValueService extends QuotaService {
       restored(cost(key, value));
       before = key;
     }
+    List<DiscardedNumbers.Gap> gaps = new ArrayList<>();
+    for (long left = lastVersion >= RESTORED_VERSIONS ? in.count() : 0; left > 0; left--) {
+      gaps.add(new DiscardedNumbers.Gap(in.count(), in.count()));
+    }
+    skipped = new DiscardedNumbers(gaps);
     in.end();
   }
 }

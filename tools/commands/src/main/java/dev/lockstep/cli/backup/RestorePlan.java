@@ -28,6 +28,8 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -313,7 +315,10 @@ final class RestorePlan {
     } else if (!resumes) {
       Digest id =
           Generations.newId(
-              target.cluster().domains(), target.cluster().view(), carried.values().size());
+              target.cluster().domains(),
+              target.cluster().view(),
+              carried.values().size(),
+              ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
       ClusterConfig next =
           group.makeSuccessors(target, unfinished.begin(target.cluster()), durability);
       // After a switch, only the restore's own view tells replicas under which rules it happened.

@@ -14,6 +14,7 @@ public final class ServiceProblems {
   public static RuntimeException of(ServiceException refused) {
     String detail = String.valueOf(refused.getMessage());
     return switch (refused.status()) {
+      case DISCARDED -> Problem.notExecuted(412, "version-discarded", detail);
       case QUOTA_EXCEEDED -> Problem.notExecuted(507, "quota-exceeded", detail);
       case TOO_LARGE -> Problem.notExecuted(413, "too-large", detail);
       default -> new InvocationException(InvocationException.Outcome.EXECUTED, detail);

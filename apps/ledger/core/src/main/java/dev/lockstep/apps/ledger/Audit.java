@@ -3,6 +3,7 @@ package dev.lockstep.apps.ledger;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.VersionedService;
+import dev.lockstep.config.Generations;
 import dev.lockstep.config.Trust;
 import dev.lockstep.crypto.VerificationException;
 import dev.lockstep.protocol.view.View;
@@ -126,7 +127,8 @@ public final class Audit {
     }
     while (version < needed) {
       try {
-        versioned.onUpgrade(++version);
+        version++;
+        versioned.onUpgrade(version, floorAt(switchTo(version, view)));
       } catch (RuntimeException e) {
         throw new VerificationException(
             "the service's onUpgrade(%d) fails before entry %d with %s"
@@ -135,13 +137,26 @@ public final class Audit {
     }
   }
 
+  /** The instance at which the group migrated to a version that this view has. */
+  private long switchTo(int target, View view) {
+    long first = view.firstInstance();
+    return first > 1 && views.viewAt(first - 1).serviceVersion() >= target
+        ? switchTo(target, views.viewAt(first - 1))
+        : first;
+  }
+
+  private long floorAt(long instance) {
+    return Generations.numberFloor(views.domains(), instance);
+  }
+
   /** An entry does not hold the versions, because the certified views say them. */
   private MessageContext contextOf(Entry entry) {
     MessageContext at = entry.context();
     return new MessageContext(
         at.batch()
             .withServiceVersion(version)
-            .withRulesVersion(views.viewAt(at.instance()).rulesVersion()),
+            .withRulesVersion(views.viewAt(at.instance()).rulesVersion())
+            .withNumberFloor(floorAt(at.instance())),
         at.client(),
         at.session(),
         at.sequence(),
