@@ -8,7 +8,9 @@ import dev.lockstep.cli.health.GroupLines;
 import dev.lockstep.cli.health.HealthLines;
 import dev.lockstep.cli.health.RemoteReplicas;
 import dev.lockstep.cli.health.ReplicaVersions;
+import dev.lockstep.cli.health.ReportedView;
 import dev.lockstep.cli.health.ServiceCodeLines;
+import dev.lockstep.cli.health.Witnesses;
 import dev.lockstep.cli.managers.DefaultQuota;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.upgrade.Upgrades;
@@ -24,7 +26,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -110,7 +111,10 @@ public final class StatusCommand implements Callable<Integer> {
         view.everybody().map(each -> Contact.of(each, cluster)).toList().parallelStream()
             .map(member -> row(member, here.get(member.id())))
             .collect(Collectors.toCollection(ArrayList::new));
-    int faults = updateFromReplicas(view, rows);
+    Optional<ReportedView> later =
+        ReportedView.find(view, group.filter(GroupLines::hasAnswers).isPresent(), rows);
+    int faults = updateFromReplicas(view, later.map(ReportedView::status).orElse(null), rows);
+    int rules = later.map(each -> each.status().path("rules").asInt()).orElse(view.rulesVersion());
     group.ifPresent(
         each -> rows.stream().filter(StatusCommand::isElsewhere).forEach(each::addToRow));
     long healthy = rows.stream().filter(row -> row.path("healthy").asBoolean()).count();
@@ -118,7 +122,8 @@ public final class StatusCommand implements Callable<Integer> {
       ObjectNode all = JsonNodeFactory.instance.objectNode();
       all.put("cluster", cluster.name());
       all.put("faults", faults);
-      all.put("rules", rules(view, rows));
+      all.put("rules", rules);
+      later.flatMap(ReportedView::caveat).ifPresent(caveat -> all.put("caveat", caveat));
       all.put("mixed", new ReplicaVersions(rows).isMixed());
       all.put("healthy", healthy);
       all.put("degraded", degraded(rows));
@@ -127,7 +132,10 @@ public final class StatusCommand implements Callable<Integer> {
       all.putArray("replicas").addAll(rows);
       Json.print(spec.commandLine().getOut(), all);
     } else {
-      print(directory, rows, group, faults, rules(view, rows));
+      print(directory, rows, group, faults, rules);
+      later
+          .flatMap(ReportedView::caveat)
+          .ifPresent(caveat -> spec.commandLine().getOut().printf("%s%n", caveat).flush());
       if (!unasked.isEmpty()) {
         spec.commandLine().getOut().printf("%s%n", unasked).flush();
       }
@@ -159,15 +167,11 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   /**
-   * Lists the replicas of the newest view, with their roles, and returns its f. On a machine
-   * without clients the file of views is behind, and a replica here knows better.
+   * Lists the replicas of the newest view, with their roles, and returns its f.
+   *
+   * @param newest a status with a later view than the known one, or null
    */
-  private static int updateFromReplicas(View known, List<ObjectNode> rows) {
-    JsonNode newest =
-        rows.stream()
-            .filter(row -> row.has("members") && row.path("view").asInt() > known.id())
-            .max(Comparator.comparingInt(row -> row.path("view").asInt()))
-            .orElse(null);
+  private static int updateFromReplicas(View known, JsonNode newest, List<ObjectNode> rows) {
     Map<Integer, String> roles = new TreeMap<>();
     if (newest == null) {
       known.members().forEach(member -> roles.put(member.replica(), "member"));
@@ -206,12 +210,6 @@ public final class StatusCommand implements Callable<Integer> {
 
   private static long degraded(List<ObjectNode> rows) {
     return rows.stream().filter(StatusCommand::isDegraded).count();
-  }
-
-  private static int rules(View view, List<ObjectNode> rows) {
-    return rows.stream()
-        .mapToInt(row -> row.path("rules").asInt())
-        .reduce(view.rulesVersion(), Math::max);
   }
 
   private static ObjectNode row(ClusterConfig.Member member, LocalReplica replica) {
@@ -294,8 +292,8 @@ public final class StatusCommand implements Callable<Integer> {
 
       if (row.path("needsRestore").asBoolean()) {
         out.printf(
-            "Replica %s has lost its votes%s: the group cannot recover by itself. Put"
-                + " the data back, or restore a backup.%n",
+            "Replica %s has lost its votes%s: by its word, the group cannot recover by itself. If"
+                + " the others confirm that, put the data back, or restore a backup.%n",
             row.path("replica").asText(),
             alsoLost.isEmpty() ? "" : ", and so have replicas " + alsoLost);
       }
@@ -317,13 +315,18 @@ public final class StatusCommand implements Callable<Integer> {
       group.get().lines(elsewhere).forEach(out::println);
     } else {
       GroupSurvey.spareByOwnWord(rows)
-          .ifPresent(spare -> out.println(HealthLines.describeSpare(spare)));
+          .ifPresent(
+              spare ->
+                  out.println(
+                      HealthLines.describeSpare(spare)
+                          + (isWhole ? "" : " That is the word of the replicas here.")));
     }
     new ReplicaVersions(rows).lines().forEach(out::println);
     boolean hasManagers =
         directory.view().managers().needed() > 0
             && !Applications.extensionOf(directory).isManagedByNodes();
-    ServiceCodeLines.of(rows, hasManagers).forEach(out::println);
+    ServiceCodeLines.of(rows, Witnesses.of(directory.view(), faults), hasManagers)
+        .forEach(out::println);
 
     out.printf(
         "The group runs under %s.%n",

@@ -34,7 +34,15 @@ public record GroupLines(GroupSurvey survey) {
     if (reported.path("code") instanceof ObjectNode code) {
       code.put("versionInForce", Math.min(version, code.path("versionInForce").asInt()));
     }
-    return shown.<ObjectNode>setAll(reported).put("serviceVersion", version);
+    return shown
+        .<ObjectNode>setAll(reported)
+        .put("serviceVersion", version)
+        .put("role", row.path("role").asText());
+  }
+
+  /** Without an answer, the survey has only the view of the client's folder. */
+  public boolean hasAnswers() {
+    return !survey.statuses().isEmpty();
   }
 
   public boolean isHealthy() {

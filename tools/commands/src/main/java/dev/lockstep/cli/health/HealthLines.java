@@ -39,7 +39,14 @@ public final class HealthLines {
                         + ": "
                         + text)));
     for (int peer : divergedElsewhere(rows)) {
-      lines.add("Replica " + peer + " has diverged; 'lockstep status' on its machine says more.");
+      List<Integer> accusers =
+          rows.stream()
+              .filter(row -> Redundancy.ids(row.path("divergedPeers")).contains(peer))
+              .map(row -> row.path("replica").asInt())
+              .toList();
+      lines.add(
+          "Replica %d has diverged, according to replicas %s; 'lockstep status' on its machine says more."
+              .formatted(peer, accusers));
     }
     return lines;
   }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** Says which code of a user's service the replicas run that answered {@code status}. */
@@ -19,23 +20,16 @@ public final class ServiceCodeLines {
    *
    * @param canSwitch whether the group has managers, who can switch the version
    */
-  public static List<String> of(List<? extends JsonNode> rows, boolean canSwitch) {
+  public static List<String> of(
+      List<? extends JsonNode> rows, Witnesses witnesses, boolean canSwitch) {
+    List<? extends JsonNode> answers =
+        rows.stream().filter(row -> row.path("code").isObject()).toList();
     Map<String, List<Integer>> replicasByCode = new LinkedHashMap<>();
-    int inForce = 1;
-    int ofView = 1;
     boolean hasVersions = false;
-    int common = Integer.MAX_VALUE;
-    for (JsonNode row : rows) {
+    for (JsonNode row : answers) {
       JsonNode code = row.path("code");
-      if (!code.isObject()) {
-        continue;
-      }
       ServiceRange range =
           new ServiceRange(code.path("oldestVersion").asInt(), code.path("version").asInt());
-      ofView = Math.max(ofView, row.path("serviceVersion").asInt());
-      inForce =
-          Math.max(inForce, code.path("versionInForce").asInt(row.path("serviceVersion").asInt()));
-      common = Math.min(common, range.newest());
       hasVersions |= range.newest() > 1;
       if (!row.path("service").asText().startsWith("dev.lockstep.")) {
         replicasByCode
@@ -49,14 +43,43 @@ public final class ServiceCodeLines {
     replicasByCode.forEach(
         (code, ids) -> lines.add("Service code %s runs on replicas %s.".formatted(code, ids)));
     if (!lines.isEmpty() || (hasVersions && canSwitch)) {
-      lines.add(
-          "The service runs version %d%s."
-              .formatted(
-                  inForce,
-                  common > ofView
-                      ? "; 'lockstep view upgrade-service DIR' switches to version " + common
-                      : ""));
+      lines.add(describeVersion(answers, witnesses));
     }
     return lines;
+  }
+
+  private static String describeVersion(List<? extends JsonNode> answers, Witnesses witnesses) {
+    List<? extends JsonNode> believed = witnesses.believed(answers, ServiceCodeLines::inForce);
+    if (believed.isEmpty()) {
+      return answers.stream()
+          .map(
+              row ->
+                  "replica %d runs version %d".formatted(row.path("replica").asInt(), inForce(row)))
+          .collect(
+              Collectors.joining(", ", "Too few members confirm the service's version: ", "."));
+    }
+    int ofView =
+        witnesses.believed(answers, ServiceCodeLines::ofView).stream()
+            .mapToInt(ServiceCodeLines::ofView)
+            .reduce(1, Math::max);
+    int common =
+        answers.stream()
+            .mapToInt(row -> row.path("code").path("version").asInt())
+            .min()
+            .orElseThrow();
+    return "The service runs version %d%s."
+        .formatted(
+            believed.stream().mapToInt(ServiceCodeLines::inForce).reduce(1, Math::max),
+            common > ofView
+                ? "; 'lockstep view upgrade-service DIR' switches to version " + common
+                : "");
+  }
+
+  private static int ofView(JsonNode row) {
+    return row.path("serviceVersion").asInt();
+  }
+
+  private static int inForce(JsonNode row) {
+    return Math.max(1, row.path("code").path("versionInForce").asInt(ofView(row)));
   }
 }

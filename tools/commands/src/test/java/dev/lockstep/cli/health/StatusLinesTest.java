@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.protocol.view.View;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -17,14 +20,14 @@ class StatusLinesTest {
 
   @Test
   void aBuiltInServiceShowsAVersionThatItsManagersCanSwitch() {
-    assertThat(ServiceCodeLines.of(List.of(builtIn(1, 2)), true))
+    assertThat(ServiceCodeLines.of(List.of(builtIn(1, 2)), new Witnesses(1), true))
         .singleElement()
         .asString()
         .contains("runs version 1", "upgrade-service");
-    assertThat(ServiceCodeLines.of(List.of(builtIn(2, 2)), true))
+    assertThat(ServiceCodeLines.of(List.of(builtIn(2, 2)), new Witnesses(1), true))
         .containsExactly("The service runs version 2.");
-    assertThat(ServiceCodeLines.of(List.of(builtIn(1, 2)), false)).isEmpty();
-    assertThat(ServiceCodeLines.of(List.of(builtIn(1, 1)), true)).isEmpty();
+    assertThat(ServiceCodeLines.of(List.of(builtIn(1, 2)), new Witnesses(1), false)).isEmpty();
+    assertThat(ServiceCodeLines.of(List.of(builtIn(1, 1)), new Witnesses(1), true)).isEmpty();
   }
 
   @Test
@@ -34,8 +37,41 @@ class StatusLinesTest {
     assertThat(HealthLines.of(List.of(healthy)))
         .singleElement()
         .asString()
-        .contains("Replica 2 has diverged");
+        .contains("Replica 2 has diverged, according to replicas [0]");
     ObjectNode here = builtIn(1, 1).put("replica", 2).put("divergedAt", 7);
     assertThat(HealthLines.of(List.of(healthy, here))).isEmpty();
+  }
+
+  @Test
+  void theVersionOfTheServiceNeedsEnoughMembers() {
+    ObjectNode ahead = builtIn(2, 2).put("replica", 3);
+    ObjectNode learner = builtIn(2, 2).put("role", "learner");
+    List<ObjectNode> rows = List.of(builtIn(1, 2), builtIn(1, 2), ahead, learner);
+    assertThat(ServiceCodeLines.of(rows, new Witnesses(2), true))
+        .singleElement()
+        .asString()
+        .startsWith("The service runs version 1;");
+    assertThat(ServiceCodeLines.of(List.of(ahead), new Witnesses(2), true))
+        .containsExactly(
+            "Too few members confirm the service's version: replica 3 runs version 2.");
+  }
+
+  private static ObjectNode inView(int view) {
+    ObjectNode row = JsonNodeFactory.instance.objectNode().put("replica", 0).put("view", view);
+    row.putArray("members");
+    return row;
+  }
+
+  @Test
+  void aLaterViewNeedsEnoughMembersOrIsMarked() {
+    View known = ClusterConfig.builder("g").local(ClusterKeys.generate(4)).build().view();
+    assertThat(ReportedView.find(known, false, List.of(inView(0), inView(0), inView(9)))).isEmpty();
+    assertThat(ReportedView.find(known, false, List.of(inView(1), inView(1), inView(9))))
+        .contains(new ReportedView(inView(1), true));
+    assertThat(ReportedView.find(known, true, List.of(inView(9)))).isEmpty();
+    assertThat(ReportedView.find(known, false, List.of(inView(9))).flatMap(ReportedView::caveat))
+        .get()
+        .asString()
+        .contains("the word of replica 0");
   }
 }
