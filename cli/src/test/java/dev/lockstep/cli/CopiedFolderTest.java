@@ -42,9 +42,19 @@ class CopiedFolderTest extends GroupTest {
     group.ok("up @g --service kv");
     group.ok("down @g --replica 3");
     assertThat(group.refused("may-stop @copy --replica 0")).contains("must not stop");
-    assertThat(group.ok("may-stop @copy --replica 3")).contains("does not run");
+    assertThat(group.ok("may-stop @copy --replica 3")).contains("the others are a quorum");
     group.delete("copy/client", "copy/authority");
     assertThat(group.refused("may-stop @copy --replica 0")).contains("another copy");
+  }
+
+  @Test
+  void mayStopSaysNoIfItCannotReachTheGroup() throws Exception {
+    group.init("--replicas 1");
+    assertThat(group.refused("may-stop @g")).contains("does not answer");
+    assertThat(group.refused("may-stop @g/client --replica 0")).contains("does not answer");
+    group.moveToMachine(0, "m");
+    assertThat(group.refused("may-stop @m")).contains("no client");
+    assertThat(group.json("may-stop @m").required("mayStop").asBoolean()).isFalse();
   }
 
   /** The folder from which the replicas were handed out looks like this. */

@@ -1,5 +1,6 @@
 package dev.lockstep.cli.health;
 
+import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.Quantities;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Spec;
     name = "may-stop",
     description = {
       "Check that the group keeps its quorum if a replica stops now.",
-      "The exit code is 0 if the other members that count are a quorum, and 1 if not. A replica that every quorum needs may stop while enough others count. The answer reserves nothing, so stop one replica at a time."
+      "The exit code is 0 if the other members that count are a quorum, and 1 if not, or if the group cannot be reached. A replica that every quorum needs may stop while enough others count. The answer reserves nothing, so stop one replica at a time."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -82,17 +83,21 @@ public final class MayStopCommand implements Callable<Integer> {
     } else if (local.get().isInUse() || local.get().ask().statusOrNull() != null) {
       return check(id, new AdminEndpoints(folder.directory(), here));
     }
+    if (local.get().isRetired()) {
+      report.say("Replica %d has left the group.", id);
+      return report.result("replica", id, "mayStop", true);
+    }
     // Its folder may be a copy that stayed behind when the replica went to its machine.
     if (folder.hasClient()) {
       try (RemoteReplicas group = folder.connect()) {
-        if (!group.survey().status(id).isMissingNode()) {
-          return check(id, group);
-        }
+        return check(id, group);
       }
     }
+    report.result("replica", id, "mayStop", false);
     AdminClient.refuseCopy(local.get().directory());
-    report.say("Replica %d does not run from this folder.", id);
-    return report.result("replica", id, "mayStop", true);
+    throw new CommandFailure(
+        "replica %d does not run from this folder, which has no client to ask the group whether it runs elsewhere; use a folder with a client"
+            .formatted(id));
   }
 
   private int check(int id, ReplicaSource source) throws IOException, InterruptedException {

@@ -51,7 +51,9 @@ public final class RemoteReplicas implements ReplicaSource, AutoCloseable {
 
       @Override
       public Optional<StopCheck> stopCheck(int replica) {
-        return Optional.of(survey.stopCheck(replica));
+        return survey.statuses().isEmpty()
+            ? Optional.empty()
+            : Optional.of(survey.stopCheck(replica));
       }
 
       @Override

@@ -37,7 +37,7 @@ public record RestartWaits(ReplicaSource source, PrintWriter out) {
   static StopCheck require(int id, Optional<StopCheck> check, String refusal) {
     if (check.isEmpty()) {
       throw new CommandFailure(
-          "replica " + id + " is running but not ready. See 'lockstep status'");
+          "replica " + id + " does not answer or is not ready. See 'lockstep status'");
     } else if (!check.get().mayStop()) {
       throw new CommandFailure(
           "replica %d %s: replicas %s are down or behind or have diverged or cannot vote, and the rest would not form a quorum. See 'lockstep status'"
