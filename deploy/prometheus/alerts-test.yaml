@@ -92,6 +92,21 @@ tests:
           - exp_labels: {job: lockstep, severity: warning}
             exp_annotations:
               summary: "The last good backup of lockstep is older than 26 hours."
+  - name: LockstepBackupMissing
+    interval: 5m
+    input_series:
+      - {series: 'lockstep_backup_age_seconds{job="lockstep", instance="a"}', values: NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN}
+      - {series: 'lockstep_backup_age_seconds{job="lockstep-other", instance="a"}', values: NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN}
+      - {series: 'lockstep_backup_age_seconds{job="lockstep-other", instance="b"}', values: 0+300x13}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: LockstepBackupMissing
+      - eval_time: 65m
+        alertname: LockstepBackupMissing
+        exp_alerts:
+          - exp_labels: {job: lockstep, severity: warning}
+            exp_annotations:
+              summary: "No replica of lockstep has made a good backup."
   - name: LockstepOpenFilesNearLimit
     interval: 1m
     input_series:

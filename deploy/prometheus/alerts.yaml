@@ -35,7 +35,7 @@ groups:
           severity: warning
         annotations:
           summary: "The group {{ $labels.job }} cannot spare another member."
-      # For daily backups of any one replica. It is silent until the first backup.
+      # For daily backups of any one replica.
       - alert: LockstepBackupOld
         expr: min by (job) (lockstep_backup_age_seconds) > 26 * 3600
         for: 10m
@@ -43,6 +43,14 @@ groups:
           severity: warning
         annotations:
           summary: "The last good backup of {{ $labels.job }} is older than 26 hours."
+      # The age is NaN until a replica's first backup, and no comparison holds for NaN.
+      - alert: LockstepBackupMissing
+        expr: count by (job) (lockstep_backup_age_seconds) unless count by (job) (lockstep_backup_age_seconds >= 0)
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "No replica of {{ $labels.job }} has made a good backup."
       - alert: LockstepOpenFilesNearLimit
         expr: process_files_open_files{job=~"lockstep.*"} / process_files_max_files > 0.8
         for: 5m

@@ -19,14 +19,16 @@ storage:
   className: ""
 
 gateway:
-  # Needs the Secrets RELEASE-client and RELEASE-gateway.
+  # Needs the Secrets RELEASE-gateway and RELEASE-gateway-client.
   replicas: 0
+  # Names by which callers reach it besides those of its Service, such as that of an Ingress. Not needed for etcd.
+  hostNames: []
   resources:
     requests: {cpu: 250m, memory: 512Mi}
     limits: {memory: 512Mi}
 
 backup:
-  # An existing ReadWriteMany claim. Without one, no backups are made.
+  # An existing ReadWriteMany claim that user 10001 may write. Without one, no backups are made.
   claim: ""
   intervalHours: 24
   # How many each replica keeps.
@@ -36,8 +38,12 @@ backup:
     limits: {memory: 1Gi}
 
 restore:
-  # A backup in that claim, such as replica-2/latest. THIS STOPS THE GROUP, and discards all later writes.
+  # A backup in that claim, such as replica-2/latest. Once you stop the replicas, THIS DISCARDS ALL LATER WRITES.
   backup: ""
+  # The generation to replace: how many restores the group has had. In any other, the restore changes nothing.
+  generation: null
+  # Further options of 'lockstep restore' for every volume, such as --until=INSTANCE.
+  options: []
 
 networkPolicy:
   enabled: true

@@ -63,6 +63,7 @@ initContainers:
 - {name: tmp, mountPath: /tmp}
 {{- end }}
 
+{{/* Takes a list of the context and the name of the client's Secret. */}}
 {{- define "lockstep.clientVolumes" -}}
 - name: folder
   emptyDir: {}
@@ -70,10 +71,10 @@ initContainers:
   emptyDir: {}
 - name: cluster
   configMap:
-    name: {{ .Release.Name }}-cluster
+    name: {{ (first .).Release.Name }}-cluster
 - name: client
   secret:
-    secretName: {{ .Release.Name }}-client
+    secretName: {{ last . }}
     defaultMode: 288 # 0440
 {{- end }}
 

@@ -66,7 +66,7 @@ spec:
             - {name: backups, mountPath: /backups, readOnly: true}
             {{- end }}
       volumes:
-        {{- include "lockstep.clientVolumes" . | nindent 8 }}
+        {{- include "lockstep.clientVolumes" (list . (print .Release.Name "-client")) | nindent 8 }}
         {{- with .Values.backup.claim }}
         - name: backups
           persistentVolumeClaim:

@@ -24,5 +24,7 @@ metadata:
 {{- /* Each series is limited to this group, so that several releases do not repeat each other's alerts. */}}
 {{- $own := printf "job=%q" $job }}
 {{- $rules := .Files.Get "alerts.yaml" | replace "job=~\"lockstep.*\"" $own }}
+{{- $hours := add .Values.backup.intervalHours 2 }}
+{{- $rules = $rules | replace "26 * 3600" (print $hours " * 3600") | replace "26 hours" (print $hours " hours") }}
 spec: {{- regexReplaceAll "lockstep_[a-z_]+" $rules (print "${0}{" $own "}") | replace "}{" ", " | nindent 2 }}
 {{- end }}

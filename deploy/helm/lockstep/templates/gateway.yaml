@@ -21,8 +21,7 @@ metadata:
   labels:
     app.kubernetes.io/name: {{ $name }}
 spec:
-  # After a restore, a gateway must start again with the new cluster.yaml.
-  replicas: {{ empty .Values.restore.backup | ternary .Values.gateway.replicas 0 }}
+  replicas: {{ .Values.gateway.replicas }}
   selector:
     matchLabels:
       app.kubernetes.io/name: {{ $name }}
@@ -47,8 +46,10 @@ spec:
             - gateway
             {{- include "lockstep.serviceOptions" . | trim | nindent 12 }}
             - --token-file=/etc/lockstep-gateway/token
-            - --host-name={{ $name }}
-            - --host-name={{ $host }}
+            {{- $own := list $name (print $name "." .Release.Namespace) $host (print $host ".cluster.local") }}
+            {{- range concat $own .Values.gateway.hostNames }}
+            - --host-name={{ . }}
+            {{- end }}
             {{- end }}
             - --listen=0.0.0.0:{{ $port }}
             - --tls-cert=/etc/lockstep-gateway/tls.crt
@@ -66,7 +67,7 @@ spec:
             {{- include "lockstep.clientMounts" . | nindent 12 }}
             - {name: gateway, mountPath: /etc/lockstep-gateway, readOnly: true}
       volumes:
-        {{- include "lockstep.clientVolumes" . | nindent 8 }}
+        {{- include "lockstep.clientVolumes" (list . (print $name "-client")) | nindent 8 }}
         - name: gateway
           secret:
             secretName: {{ $name }}

@@ -37,7 +37,7 @@ metadata:
 spec:
   serviceName: {{ $name }}
   # The members are fixed in cluster.yaml. Scaling this number does not change the group.
-  replicas: {{ empty .Values.restore.backup | ternary .Values.replicas 0 }}
+  replicas: {{ .Values.replicas }}
   # No replica is ready before a quorum runs.
   podManagementPolicy: Parallel
   # A rolling update would delete a pod while others are down. 'lockstep roll' restarts them instead.

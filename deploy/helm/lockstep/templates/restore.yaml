@@ -1,5 +1,6 @@
 {{- if .Values.restore.backup }}
 {{- $claim := required "a restore needs backup.claim" .Values.backup.claim }}
+{{- $generation := required "a restore needs restore.generation, the number of restores that the group has had" .Values.restore.generation }}
 {{- range until (int .Values.replicas) }}
 ---
 apiVersion: batch/v1
@@ -16,7 +17,7 @@ spec:
     spec:
       {{- include "lockstep.pod" $ | nindent 6 }}
       automountServiceAccountToken: false
-      # The restore is refused until the replica has stopped, and it can be repeated.
+      # The restore is refused until the operator has stopped the replica, and it can be repeated.
       restartPolicy: OnFailure
       containers:
         - name: restore
@@ -28,6 +29,10 @@ spec:
             - /etc/lockstep/cluster.yaml
             - /backups
             - {{ $.Values.restore.backup | quote }}
+            - {{ int $generation | quote }}
+            {{- range $.Values.restore.options }}
+            - {{ quote . }}
+            {{- end }}
           env:
             - name: LOCKSTEP_JAVA_OPTS
               value: {{ $.Values.javaOptions | quote }}

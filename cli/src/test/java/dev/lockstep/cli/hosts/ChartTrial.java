@@ -126,7 +126,10 @@ final class ChartTrial {
         DEFINITION.formatted("podmonitor", "PodMonitor")
             + DEFINITION.formatted("prometheusrule", "PrometheusRule"));
     for (String values :
-        List.of("service=kv", "service=etcd,restore.backup=b", "service=a.B,classpath=/a.jar")) {
+        List.of(
+            "service=kv",
+            "service=etcd,restore.backup=b,restore.generation=0",
+            "service=a.B,classpath=/a.jar")) {
       String chart =
           "deploy/helm/lockstep --set gateway.replicas=2,backup.claim=b,alerts.enabled=true,"
               + values;
@@ -254,6 +257,10 @@ final class ChartTrial {
     shell(
         "kubectl rollout status deploy/lockstep-admin; until admin lockstep status .; do sleep 1; done");
     System.out.println("restored");
+    write("3333");
+    shell("helm rollback lockstep; sleep 20");
+    assertThat(read()).isNotEqualTo("1111");
+    System.out.println("a rollback to the restore's revision neither stops nor restores the group");
   }
 
   private void rollImages() throws Exception {

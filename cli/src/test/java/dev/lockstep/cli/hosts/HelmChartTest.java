@@ -56,11 +56,43 @@ class HelmChartTest {
   @ParameterizedTest
   @ValueSource(strings = {"sql", "Bank", "com.example.Bank"})
   void aServiceThatCannotStartIsRefused(String service) throws Exception {
+    assertThat(template("service=" + service)).contains("needs classpath");
+  }
+
+  private String template(String values) throws Exception {
     OutsideProgram.find("helm");
     String chart = Installations.ROOT.resolve("deploy/helm/lockstep").toString();
-    String command = "helm template x \"$0\" --set service=$1 2>&1 || true";
-    assertThat(OutsideProgram.run(folder, Map.of(), "sh", "-c", command, chart, service))
-        .contains("needs classpath");
+    String command = "helm template x \"$0\" --namespace n --set $1 2>&1 || true";
+    return OutsideProgram.run(folder, Map.of(), "sh", "-c", command, chart, values);
+  }
+
+  @Test
+  void aRestoreNamesItsGenerationAndStopsNothing() throws Exception {
+    String values = "gateway.replicas=2,backup.claim=b,restore.backup=b";
+    assertThat(template(values)).contains("needs restore.generation");
+    assertThat(template(values + ",restore.generation=0"))
+        .contains("kind: Job", "replicas: 4", "replicas: 2")
+        .doesNotContain("replicas: 0");
+  }
+
+  @Test
+  void theGatewayHasAllItsNamesAndAClientOfItsOwn() throws Exception {
+    assertThat(template("gateway.replicas=1,gateway.hostNames[0]=bank.example").lines())
+        .map(String::strip)
+        .containsOnlyOnce(
+            "- --host-name=x-gateway",
+            "- --host-name=x-gateway.n",
+            "- --host-name=x-gateway.n.svc",
+            "- --host-name=x-gateway.n.svc.cluster.local",
+            "- --host-name=bank.example",
+            "secretName: x-client",
+            "secretName: x-gateway-client");
+  }
+
+  @Test
+  void theAlertOnOldBackupsFollowsTheirInterval() throws Exception {
+    assertThat(template("alerts.enabled=true,backup.intervalHours=6"))
+        .contains("> 8 * 3600", "older than 8 hours");
   }
 
   @Test
