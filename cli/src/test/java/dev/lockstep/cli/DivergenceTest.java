@@ -177,6 +177,7 @@ class DivergenceTest extends GroupTest {
     assertThat(group.refused("repair @m --classpath @v1")).contains("code that it last ran");
 
     group.ok("up @m");
+    EndedCommandsTest.endBeforeStart(this, "repair @m --classpath @v1");
     assertThat(group.ok("repair @m --classpath @v1")).contains("replica 1: repaired");
   }
 

@@ -22,13 +22,9 @@ public final class BackgroundProcesses {
 
   private BackgroundProcesses() {}
 
-  /** Starts an application's processes, and returns the exit code. */
-  public static int up(Application application, Path folder, int timeoutSeconds, PrintWriter out)
-      throws IOException, InterruptedException {
-    return up(application.processes(folder), timeoutSeconds, out) ? 0 : ExitCodes.FAILED;
-  }
-
-  /** Starts these processes, and returns whether all of them are ready. */
+  /**
+   * Starts these processes under the caller's {@link FolderLock}. Returns whether all are ready.
+   */
   public static boolean up(List<ProcessSpec> processes, int timeoutSeconds, PrintWriter out)
       throws IOException, InterruptedException {
     return printingTo(out).up(processes, Duration.ofSeconds(timeoutSeconds));
@@ -37,13 +33,17 @@ public final class BackgroundProcesses {
   /** Stops an application's processes, and returns the exit code. */
   public static int down(Application application, Path folder, int timeoutSeconds, PrintWriter out)
       throws IOException, InterruptedException {
-    boolean all =
-        printingTo(out, "lockstep " + application.name() + " up")
-            .down(application.processes(folder), Duration.ofSeconds(timeoutSeconds));
-    if (all) {
-      WanOptions.end(folder);
+    List<ProcessSpec> processes = application.processes(folder);
+    FolderLock lock = FolderLock.take(folder);
+    try (lock) {
+      boolean all =
+          printingTo(out, "lockstep " + application.name() + " up")
+              .down(processes, Duration.ofSeconds(timeoutSeconds));
+      if (all) {
+        WanOptions.end(folder);
+      }
+      return all ? 0 : ExitCodes.FAILED;
     }
-    return all ? 0 : ExitCodes.FAILED;
   }
 
   /** The process, if an {@code up} command started it and it still runs. */
@@ -51,6 +51,7 @@ public final class BackgroundProcesses {
     return launcher.find(process);
   }
 
+  /** The caller holds the {@link FolderLock} while it starts or stops anything. */
   public static LocalProcesses printingTo(PrintWriter out) {
     return printingTo(out, "lockstep up");
   }
@@ -77,6 +78,7 @@ public final class BackgroundProcesses {
       case TIMED_OUT -> detail + "; see " + log;
       case STOPPED -> "ended";
       case KILLED -> "killed";
+      case FINISHING -> "is started again before this command ends";
       case NOT_RUNNING -> "does not run";
       case UNMANAGED ->
           "RUNS, but was not started by '%s'; end it where it was started%s"

@@ -56,7 +56,13 @@ public final class DownCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    List<LocalReplica> replicas = chosen(LocalReplicas.toEnd(folder.open()));
+    FolderLock lock = FolderLock.take(folder.open().path());
+    try (lock) {
+      return stop(chosen(LocalReplicas.toEnd(folder.open())));
+    }
+  }
+
+  private int stop(List<LocalReplica> replicas) throws IOException, InterruptedException {
     List<ProcessSpec> processes =
         new ArrayList<>(replicas.stream().map(LocalReplica::spec).toList());
     Optional<NodeProcesses> nodes =

@@ -5,6 +5,7 @@ import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.launch.AdminClient;
+import dev.lockstep.launch.LocalProcesses;
 import dev.lockstep.launch.ProcessSpec;
 import dev.lockstep.launch.ReplicaProcesses;
 import dev.lockstep.protocol.port.Divergence;
@@ -146,6 +147,11 @@ public final class LocalReplica {
   /** The running process that was started from here. */
   public Optional<ProcessHandle> process() throws IOException {
     return BackgroundProcesses.find(spec());
+  }
+
+  /** Whether a {@code roll} has begun to restart it, and has not seen it ready. */
+  public boolean isRestartUnfinished() {
+    return LocalProcesses.isRestartUnfinished(spec());
   }
 
   /** Whether some process works on its data, whoever started that. */

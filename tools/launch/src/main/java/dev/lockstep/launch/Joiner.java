@@ -194,17 +194,16 @@ public final class Joiner {
   }
 
   /**
-   * Makes it a learner, starts it here, and waits until it has the state. {@link #promote}, {@link
-   * #takePlaceOf} or {@link #finish} follows.
+   * Makes it a learner, and starts it here. {@link #awaitReady} follows, and then {@link #promote},
+   * {@link #takePlaceOf} or {@link #finish}.
    *
    * @param commands gives the command that runs the replica in a folder
    */
-  public void catchUp(
+  public void launch(
       LocalProcesses processes, Function<ReplicaDirectory, ReplicaProcesses.Command> commands)
       throws IOException, InterruptedException {
     follow();
     start(processes, commands.apply(directory()));
-    awaitReady();
   }
 
   private ProgressWatch watch() {

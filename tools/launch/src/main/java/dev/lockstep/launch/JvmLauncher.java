@@ -3,6 +3,7 @@ package dev.lockstep.launch;
 import dev.lockstep.network.EmulatedWan;
 import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -22,6 +23,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class JvmLauncher implements Launcher {
   private static final Path SETSID = Path.of("/usr/bin/setsid");
+
+  /**
+   * The line is sent when the process id is recorded. So a command that is killed before that
+   * leaves no process which it cannot find again.
+   */
+  private static final String AFTER_ONE_LINE = "read -r line && exec \"$@\" </dev/null";
+
   private static final Pattern REPLICA_FOLDER = Pattern.compile("replica-(\\d{1,9})");
 
   private final Class<?> main;
@@ -43,8 +51,9 @@ public final class JvmLauncher implements Launcher {
   @Override
   public ProcessHandle start(ProcessSpec process) throws IOException {
     List<String> command = new ArrayList<>();
-    if (Files.isExecutable(SETSID)) {
-      command.add(SETSID.toString());
+    boolean waits = Files.isExecutable(SETSID);
+    if (waits) {
+      command.addAll(List.of(SETSID.toString(), "/bin/sh", "-c", AFTER_ONE_LINE, "lockstep"));
     }
     List<String> own = ManagementFactory.getRuntimeMXBean().getInputArguments();
     String given = System.getenv(JavaOptions.VARIABLE);
@@ -69,15 +78,18 @@ public final class JvmLauncher implements Launcher {
     builder
         .environment()
         .put(JavaOptions.FOLDER_VARIABLE, process.folder().toAbsolutePath().toString());
-    ProcessHandle handle =
+    Process started =
         builder
-            .redirectInput(ProcessBuilder.Redirect.from(nothing()))
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(process.logFile().toFile()))
-            .start()
-            .toHandle();
-    new PidFile(process.pidFile()).write(handle);
-    return handle;
+            .start();
+    try (OutputStream input = started.getOutputStream()) {
+      new PidFile(process.pidFile()).write(started.toHandle());
+      if (waits) {
+        input.write('\n');
+      }
+    }
+    return started.toHandle();
   }
 
   /** At its first start, a replica without options gets the heap of one beside it. */
@@ -112,9 +124,5 @@ public final class JvmLauncher implements Launcher {
     if (replica.matches()) {
       environment.put(EmulatedWan.SITE, wan.siteOf(Integer.parseInt(replica.group(1))));
     }
-  }
-
-  private static File nothing() {
-    return new File(System.getProperty("os.name").startsWith("Windows") ? "NUL" : "/dev/null");
   }
 }

@@ -4,6 +4,7 @@ import dev.lockstep.launch.ProcessEvent.Kind;
 import dev.lockstep.storage.PrivateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,12 +12,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** Starts, awaits and stops background processes. They need not belong to one group. */
@@ -29,7 +32,7 @@ public final class LocalProcesses {
   private final LongSupplier nanos;
   private final Consumer<ProcessEvent> listener;
 
-  /** The listener is called on the caller's thread. */
+  /** The listener is called on the caller's thread, except for {@link Kind#FINISHING}. */
   public LocalProcesses(Launcher launcher, Consumer<ProcessEvent> listener) {
     this(launcher, listener, System::nanoTime);
   }
@@ -54,6 +57,10 @@ public final class LocalProcesses {
    */
   public boolean up(List<ProcessSpec> processes, Duration timeout)
       throws IOException, InterruptedException {
+    return await(launch(processes), timeout);
+  }
+
+  private List<RunningProcess> launch(List<ProcessSpec> processes) throws IOException {
     for (ProcessSpec process : processes) {
       if (!process.probe().isRetired() && launcher.find(process).isEmpty()) {
         process.probe().checkStart();
@@ -68,6 +75,71 @@ public final class LocalProcesses {
         Kind kind = running.isNew() ? Kind.STARTED : Kind.ALREADY_RUNNING;
         report(process, kind, Long.toString(running.handle().pid()));
         waiting.add(running);
+      }
+    }
+    return waiting;
+  }
+
+  /**
+   * Stops a process and starts it again. It is never killed.
+   *
+   * @return whether it is ready or retired
+   * @throws GroupException if it does not stop within the timeout
+   */
+  public boolean restart(ProcessSpec process, Duration timeout)
+      throws IOException, InterruptedException {
+    return restart(List.of(process), () -> stop(process, timeout), timeout);
+  }
+
+  /** Restarts processes at the same time, and kills those that do not stop in time. */
+  public boolean restartTogether(List<ProcessSpec> processes, Duration killAfter, Duration timeout)
+      throws IOException, InterruptedException {
+    return restart(processes, () -> end(processes, killAfter), timeout);
+  }
+
+  /** Whether a restart has begun, and since then it was neither seen ready nor taken down. */
+  public static boolean isRestartUnfinished(ProcessSpec process) {
+    return Files.exists(restartMark(process));
+  }
+
+  private static Path restartMark(ProcessSpec process) {
+    return process.pidFile().resolveSibling(process.pidFile().getFileName() + ".restarting");
+  }
+
+  /** Returns whether the processes have ended. */
+  private interface Stop {
+    boolean run() throws IOException, InterruptedException;
+  }
+
+  /** SIGTERM and Ctrl-C wait for the new start. After SIGKILL, the marks say what is left. */
+  private boolean restart(List<ProcessSpec> processes, Stop stop, Duration timeout)
+      throws IOException, InterruptedException {
+    for (ProcessSpec process : processes) {
+      Files.write(restartMark(process), new byte[0]);
+    }
+    CompletableFuture<Void> started = new CompletableFuture<>();
+    Thread hook =
+        new Thread(
+            () -> {
+              processes.forEach(process -> report(process, Kind.FINISHING, ""));
+              started.join();
+            },
+            "finish-restart");
+    Runtime.getRuntime().addShutdownHook(hook);
+    List<RunningProcess> waiting;
+    try {
+      if (!stop.run()) {
+        throw new GroupException(
+            processes.stream().map(ProcessSpec::name).collect(Collectors.joining(" or "))
+                + " does not stop");
+      }
+      waiting = launch(processes);
+    } finally {
+      started.complete(null);
+      try {
+        Runtime.getRuntime().removeShutdownHook(hook);
+      } catch (IllegalStateException ignored) {
+        // The JVM is ending.
       }
     }
     return await(waiting, timeout);
@@ -100,6 +172,9 @@ public final class LocalProcesses {
         if (outcome.isPresent()) {
           waiting.remove(process);
           watch.advance();
+          if (outcome.get().kind() != Kind.EXITED) {
+            Files.deleteIfExists(restartMark(spec));
+          }
           listener.accept(outcome.get());
           all &= outcome.get().kind() == Kind.READY || outcome.get().kind() == Kind.RETIRED;
           continue;
@@ -160,6 +235,14 @@ public final class LocalProcesses {
    * @throws IOException if a process survives being killed for another timeout
    */
   public boolean down(List<ProcessSpec> processes, Duration timeout)
+      throws IOException, InterruptedException {
+    for (ProcessSpec process : processes) {
+      Files.deleteIfExists(restartMark(process));
+    }
+    return end(processes, timeout);
+  }
+
+  private boolean end(List<ProcessSpec> processes, Duration timeout)
       throws IOException, InterruptedException {
     Map<ProcessSpec, ProcessHandle> stopping = new LinkedHashMap<>();
     boolean all = true;

@@ -33,6 +33,8 @@ public record ProcessEvent(ProcessSpec process, Kind kind, String detail) {
     /** Something else started it, so it is not stopped. The detail is its process id, if known. */
     UNMANAGED,
     /** Sent every few seconds while its start advances. The detail says how far it is. */
-    ADVANCING
+    ADVANCING,
+    /** This JVM was told to end during a restart, and first starts the process again. */
+    FINISHING
   }
 }

@@ -168,4 +168,16 @@ class LocalProcessesTest {
       return new PidFile(process.pidFile()).process();
     }
   }
+
+  @Test
+  void aRestartStaysUnfinishedUntilTheProcessIsReady() throws Exception {
+    ProcessSpec sound = spec("a", SERVES, READY_LINE);
+    assertThat(processes.up(List.of(sound), LONG)).isTrue();
+
+    assertThat(processes.restart(spec("a", "echo broken", READY_LINE), LONG)).isFalse();
+    assertThat(LocalProcesses.isRestartUnfinished(sound)).isTrue();
+
+    assertThat(processes.up(List.of(sound), LONG)).isTrue();
+    assertThat(LocalProcesses.isRestartUnfinished(sound)).isFalse();
+  }
 }

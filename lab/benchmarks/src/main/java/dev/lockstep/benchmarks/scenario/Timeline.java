@@ -123,7 +123,8 @@ public final class Timeline {
     try (GroupSession group = session()) {
       mark("a replica is added");
       Joiner joiner = Joiner.prepare(group, "add", null, 0);
-      joiner.catchUp(processes, Timeline::command);
+      joiner.launch(processes, Timeline::command);
+      joiner.awaitReady();
       joiner.promote();
       mark("it is a member");
     }

@@ -1,6 +1,7 @@
 package dev.lockstep.cli.cluster;
 
 import dev.lockstep.cli.BackgroundProcesses;
+import dev.lockstep.cli.FolderLock;
 import dev.lockstep.cli.options.ExitCodes;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.launch.ProcessSpec;
@@ -41,8 +42,11 @@ public abstract class ApplicationUpCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     List<ProcessSpec> processes = prepare(spec, directory);
-    return BackgroundProcesses.up(processes, timeout, spec.commandLine().getOut())
-        ? 0
-        : ExitCodes.FAILED;
+    FolderLock lock = FolderLock.take(directory);
+    try (lock) {
+      return BackgroundProcesses.up(processes, timeout, spec.commandLine().getOut())
+          ? 0
+          : ExitCodes.FAILED;
+    }
   }
 }

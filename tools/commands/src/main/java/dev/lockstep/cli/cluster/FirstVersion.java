@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
 final class FirstVersion {
   private FirstVersion() {}
 
-  /** The founders have just started for the first time. Warns if this folder cannot switch. */
+  /** The founders run, and have decided nothing yet. Warns if this folder cannot switch. */
   static void adopt(
       ClusterDirectory directory, List<LocalReplica> founders, int timeout, PrintWriter out)
       throws IOException, InterruptedException {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.cli.FolderLock;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.LocalReplicas;
 import dev.lockstep.cli.health.Redundancy;
@@ -82,6 +83,14 @@ public final class RepairCommand implements Callable<Integer> {
       throw new IOException("--timeout is " + timeout + " but must be at least 1");
     }
     ClusterDirectory directory = folder.open();
+    FolderLock lock = FolderLock.take(directory.path());
+    try (lock) {
+      repair(directory);
+    }
+    return 0;
+  }
+
+  private void repair(ClusterDirectory directory) throws IOException, InterruptedException {
     List<LocalReplica> here = LocalReplicas.of(directory);
     List<LocalReplica> diverged = new ArrayList<>();
     List<LocalReplica> others = new ArrayList<>();
@@ -92,7 +101,7 @@ public final class RepairCommand implements Callable<Integer> {
     }
     if (diverged.isEmpty()) {
       say("No replica in this folder has diverged.");
-      return 0;
+      return;
     }
     // All mistakes are found before anything is stopped.
     ChosenService chosen = choose(others.isEmpty() ? diverged.get(0) : others.get(0), directory);
@@ -102,11 +111,16 @@ public final class RepairCommand implements Callable<Integer> {
       ReplicaDirectory.open(replica.folder()); // checks its keys
       starts.add(ReplicaProcesses.of(replica.directory(), chosen.command(replica.directory())));
     }
-    Thread.sleep(COMPARISON.toMillis());
-    requireQuorum(directory, here, diverged.stream().map(LocalReplica::id).toList());
+    // An interrupted repair has passed this check, and may have stopped the only witness.
+    if (!diverged.stream().allMatch(each -> DivergedData.isMarked(each.data().orElseThrow()))) {
+      Thread.sleep(COMPARISON.toMillis());
+      requireQuorum(directory, here, diverged.stream().map(LocalReplica::id).toList());
+    }
     List<ProcessSpec> own = new ArrayList<>();
     for (int i = 0; i < diverged.size(); i++) {
       LocalReplica replica = diverged.get(i);
+      record(chosen, replica.data().orElseThrow());
+      DivergedData.markForRepair(replica.data().orElseThrow());
       if (replica.process().isPresent() || !replica.isInUse()) {
         own.add(starts.get(i));
       }
@@ -117,8 +131,6 @@ public final class RepairCommand implements Callable<Integer> {
     }
     for (int i = 0; i < diverged.size(); i++) {
       LocalReplica replica = diverged.get(i);
-      record(chosen, replica.data().orElseThrow());
-      DivergedData.markForRepair(replica.data().orElseThrow());
       if (own.contains(starts.get(i))) {
         start(replica, starts.get(i), processes);
       } else {
@@ -127,7 +139,6 @@ public final class RepairCommand implements Callable<Integer> {
                 .formatted(replica.id()));
       }
     }
-    return 0;
   }
 
   /** The next start runs this service, unless its command names another. */

@@ -2,6 +2,7 @@ package dev.lockstep.cli.cluster;
 
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.CoreCommand;
+import dev.lockstep.cli.FolderLock;
 import dev.lockstep.cli.health.GroupFolder;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.Quantities;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Spec;
       "Clients keep working: each replica is ready again before the next one"
           + " stops, and the leader hands over first. A replica is stopped only while"
           + " the others, on all machines, form a quorum without it. Stops at the"
-          + " first replica that does not come back.",
+          + " first replica that does not come back. If it is interrupted, run it again.",
       "Changed service code is first tried on the history, as by 'lockstep replay'."
           + " Replicas whose service is stuck are restarted first, and together."
     },
@@ -109,7 +110,10 @@ public final class RollCommand implements Callable<Integer> {
     if (isRemote) {
       roll.rollGroup(folder, backup);
     } else {
-      roll.rollLocal(folder);
+      FolderLock lock = FolderLock.take(directory.path());
+      try (lock) {
+        roll.rollLocal(folder);
+      }
     }
     return 0;
   }

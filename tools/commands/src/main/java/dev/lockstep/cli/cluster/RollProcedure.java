@@ -31,6 +31,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -95,9 +96,10 @@ final class RollProcedure {
       return;
     }
     LocalProcesses processes = BackgroundProcesses.printingTo(out);
-    replicas.removeAll(restartStuck(replicas, directory, processes));
-    if (!replicas.isEmpty()) {
-      restartInTurn(waits, replicas, processes);
+    List<LocalReplica> rest = new ArrayList<>(replicas);
+    rest.removeAll(restartAbsent(waits, replicas, directory, processes));
+    if (!rest.isEmpty()) {
+      restartInTurn(waits, rest, processes);
     }
     if (nodes.isPresent()) {
       restartCompanions(nodes.get().companions(directory.path()), processes);
@@ -171,10 +173,14 @@ final class RollProcedure {
   private void restartCompanions(List<ProcessSpec> all, LocalProcesses processes)
       throws IOException, InterruptedException {
     Duration patience = Duration.ofSeconds(timeout);
-    for (ProcessSpec each : all) {
-      if (BackgroundProcesses.find(each).isPresent()) {
+    // One that an earlier roll has left down goes first, so that no two are away.
+    for (ProcessSpec each :
+        all.stream()
+            .sorted(Comparator.comparing(LocalProcesses::isRestartUnfinished).reversed())
+            .toList()) {
+      if (BackgroundProcesses.find(each).isPresent() || LocalProcesses.isRestartUnfinished(each)) {
         long stoppedAt = System.nanoTime();
-        if (!processes.stop(each, patience) || !processes.up(List.of(each), patience)) {
+        if (!processes.restart(each, patience)) {
           throw new CommandFailure(each.name() + " did not restart; the others were left alone");
         }
         awaitClients(each, stoppedAt);
@@ -215,7 +221,7 @@ final class RollProcedure {
     for (LocalReplica replica : LocalReplicas.of(directory)) {
       if (replica.isRetired()) {
         say("replica %d: has left the group", replica.id());
-      } else if (replica.process().isPresent() || (restart != null && replica.isInUse())) {
+      } else if (isToRestart(replica)) {
         ReplicaDirectory.open(replica.folder()); // checks its keys
         if (nodes.isEmpty()) {
           chosen.put(replica.id(), service.choose(replica));
@@ -247,6 +253,13 @@ final class RollProcedure {
     return replicas;
   }
 
+  private boolean isToRestart(LocalReplica replica) throws IOException {
+    if (replica.process().isPresent()) {
+      return true;
+    }
+    return replica.isInUse() ? restart != null : restart == null && replica.isRestartUnfinished();
+  }
+
   private void restartInTurn(
       RestartWaits waits, List<LocalReplica> replicas, LocalProcesses processes)
       throws IOException, InterruptedException {
@@ -266,24 +279,12 @@ final class RollProcedure {
       }
       ProcessSpec process = process(replica, true);
       String code = fingerprint(replica);
-      Optional<ServiceRecord> earlier =
-          replica
-              .service()
-              .filter(each -> nodes.isEmpty() && !each.equals(serviceOf(replica).named()));
+      Optional<ServiceRecord> earlier = earlierCode(replica);
       long stoppedAt = System.nanoTime();
-      if (!processes.stop(process, Duration.ofSeconds(timeout))) {
-        throw new CommandFailure("replica " + replica.id() + " does not stop");
-      }
-      if (!processes.up(List.of(process), Duration.ofSeconds(timeout))) {
-        boolean isBack = earlier.isPresent() && startAgain(replica, earlier.get(), processes);
+      if (!processes.restart(process, Duration.ofSeconds(timeout))) {
+        CommandFailure failure = fallBack(replica, earlier, processes);
         requireNoNewDivergence(replicas);
-        throw new CommandFailure(
-            "replica "
-                + replica.id()
-                + (isBack
-                    ? " does not start with the new code, and runs its earlier code again"
-                    : " did not become ready again")
-                + "; the others were left alone");
+        throw failure;
       }
       awaitClients(process, stoppedAt);
       if (!waits.hasCaughtUp(before, timeout)) {
@@ -298,6 +299,27 @@ final class RollProcedure {
       }
       requireNoNewDivergence(replicas);
     }
+  }
+
+  /** Empty if the roll does not change its code. */
+  private Optional<ServiceRecord> earlierCode(LocalReplica replica) throws IOException {
+    return replica
+        .service()
+        .filter(each -> nodes.isEmpty() && !each.equals(serviceOf(replica).named()));
+  }
+
+  /** Starts the earlier code of a replica that did not come back, and returns what to report. */
+  private CommandFailure fallBack(
+      LocalReplica replica, Optional<ServiceRecord> earlier, LocalProcesses processes)
+      throws IOException, InterruptedException {
+    boolean isBack = earlier.isPresent() && startAgain(replica, earlier.get(), processes);
+    return new CommandFailure(
+        "replica "
+            + replica.id()
+            + (isBack
+                ? " does not start with the new code, and runs its earlier code again"
+                : " did not become ready again")
+            + "; the others were left alone");
   }
 
   private static String fingerprint(LocalReplica replica) throws IOException {
@@ -336,29 +358,52 @@ final class RollProcedure {
   }
 
   /**
-   * A stuck replica answers no client, so stopping it needs no redundancy. Returns those that were
-   * stuck.
+   * Restarts and returns the replicas that are stuck, or that an earlier roll has not brought back.
+   * They answer no client, so stopping them needs no redundancy.
    */
-  private List<LocalReplica> restartStuck(
-      List<LocalReplica> replicas, ClusterDirectory directory, LocalProcesses processes)
+  private List<LocalReplica> restartAbsent(
+      RestartWaits waits,
+      List<LocalReplica> replicas,
+      ClusterDirectory directory,
+      LocalProcesses processes)
       throws IOException, InterruptedException {
-    List<LocalReplica> stuck = new ArrayList<>();
+    List<LocalReplica> absent = new ArrayList<>();
+    Map<LocalReplica, Optional<ServiceRecord>> resumed = new LinkedHashMap<>();
     for (LocalReplica replica : replicas) {
       Optional<RunningCommand> command = replica.unfinished();
-      if (command.isPresent()) {
+      if (command.isPresent() && replica.isInUse()) {
         say("replica %d: %s in %s", replica.id(), RunningCommand.STUCK, command.get().describe());
-        stuck.add(replica);
+        absent.add(replica);
+      } else if (replica.isRestartUnfinished() && !replica.ask().takesPart()) {
+        say("replica %d: an earlier roll has not finished its restart", replica.id());
+        absent.add(replica);
+        resumed.put(replica, earlierCode(replica));
       }
     }
     // Replicas on other machines may stay stuck until their turn.
     boolean isQuorum =
         Quorum.isFormed(directory.view(), replicas.stream().map(LocalReplica::id).toList());
-    List<ProcessSpec> all = stuck.stream().map(replica -> process(replica, isQuorum)).toList();
-    if (!processes.down(all, KILL_STUCK_AFTER) || !processes.up(all, Duration.ofSeconds(timeout))) {
+    List<ProcessSpec> all =
+        absent.stream()
+            .map(replica -> process(replica, isQuorum || resumed.containsKey(replica)))
+            .toList();
+    long stoppedAt = System.nanoTime();
+    if (!processes.restartTogether(all, KILL_STUCK_AFTER, Duration.ofSeconds(timeout))) {
+      for (Map.Entry<LocalReplica, Optional<ServiceRecord>> each : resumed.entrySet()) {
+        if (each.getKey().isRestartUnfinished()) {
+          throw fallBack(each.getKey(), each.getValue(), processes);
+        }
+      }
       throw new CommandFailure(
           "the stuck replicas did not become ready. They execute an ordered command or read again at each start, so the code needs a fix. See 'lockstep status'");
     }
-    return stuck;
+    for (LocalReplica replica : resumed.keySet()) {
+      awaitClients(process(replica, true), stoppedAt);
+      waits.outwaitLease(replica.id());
+      Thread.sleep(RepairCommand.COMPARISON.toMillis());
+      requireNoNewDivergence(replicas);
+    }
+    return absent;
   }
 
   private void say(String format, Object... values) {

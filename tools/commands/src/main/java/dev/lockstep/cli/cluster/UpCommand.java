@@ -1,8 +1,10 @@
 package dev.lockstep.cli.cluster;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.CoreCommand;
+import dev.lockstep.cli.FolderLock;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.LocalReplicas;
 import dev.lockstep.cli.WanOptions;
@@ -67,7 +69,10 @@ public final class UpCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     Applications.checkUse(CoreCommand.UP, folder.open().path());
     Optional<NodeProcesses> nodes = Applications.extensionOf(folder.open()).nodes();
-    return nodes.isPresent() ? start(nodes.get()) : startReplicas();
+    FolderLock lock = FolderLock.take(folder.open().path());
+    try (lock) {
+      return nodes.isPresent() ? start(nodes.get()) : startReplicas();
+    }
   }
 
   private int start(NodeProcesses nodes) throws IOException, InterruptedException {
@@ -111,16 +116,28 @@ public final class UpCommand implements Callable<Integer> {
     wan.apply(spec, folder.open().path(), processes);
 
     boolean all = BackgroundProcesses.up(processes, timeout, spec.commandLine().getOut());
-    if (all && isFounding && chosen.get(starting.get(0).id()).isOwn()) {
-      FirstVersion.adopt(folder.open(), starting, timeout, spec.commandLine().getOut());
-    }
     if (all) {
-      DefaultQuota.setIfNew(folder.open(), isFounding, spec.commandLine().getOut());
+      // The command that founded the group may have been ended before these steps.
+      boolean isNew = isFounding || hasDecidedNothing(replicas);
+      if (isNew && chosen.values().stream().anyMatch(ChosenService::isOwn)) {
+        FirstVersion.adopt(folder.open(), replicas, timeout, spec.commandLine().getOut());
+      }
+      DefaultQuota.setIfNew(folder.open(), isNew, spec.commandLine().getOut());
     } else {
       for (LocalReplica replica : replicas) {
         replica.printUnfinished(spec.commandLine().getOut());
       }
     }
     return all ? 0 : NOT_ALL;
+  }
+
+  private static boolean hasDecidedNothing(List<LocalReplica> replicas) throws IOException {
+    for (LocalReplica replica : replicas) {
+      JsonNode status = replica.ask().statusOrNull();
+      if (status == null || status.path("lastDelivered").asLong(-1) != 0) {
+        return false;
+      }
+    }
+    return true;
   }
 }

@@ -3,6 +3,7 @@ package dev.lockstep.cli.view;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.cli.FolderLock;
 import dev.lockstep.cli.HostConverter;
 import dev.lockstep.cli.LocalReplicas;
 import dev.lockstep.cli.cluster.ChosenService;
@@ -234,8 +235,14 @@ public final class ViewCommand implements Runnable {
       service.requireLoadable();
       run = service::command;
     }
-    Joiner joiner = Joiner.prepare(group, command, null, basePort);
-    joiner.catchUp(BackgroundProcesses.printingTo(out()), run);
+    Joiner joiner;
+    // Not held while it catches up: that may take hours, and need a replica that has to be started.
+    FolderLock lock = FolderLock.take(group.directory().path());
+    try (lock) {
+      joiner = Joiner.prepare(group, command, null, basePort);
+      joiner.launch(BackgroundProcesses.printingTo(out()), run);
+    }
+    joiner.awaitReady();
     return joiner;
   }
 
