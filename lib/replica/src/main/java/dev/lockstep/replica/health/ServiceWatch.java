@@ -119,7 +119,7 @@ public final class ServiceWatch {
       ReplicaSetup given, StartState found, long lastDecision, Replica core, TaskQueue loop)
       throws IOException {
     executor.startIn(versions, ServiceVersions.viewOf(found.checkpoint(), given.firstView()));
-    boolean isFounding = isFounding(given, found);
+    boolean isFounding = lastDecision == 0 && isFounding(given, found);
     Optional<String> refusal =
         versions
             .refusal(given, found, inForce().get(), lastDecision)
