@@ -30,6 +30,10 @@ final class RecentPeak {
     return left - left / 2 * (age % halvedMicros) / halvedMicros;
   }
 
+  void clear() {
+    peakMicros = 0;
+  }
+
   void add(long micros) {
     if (micros > micros()) {
       peakMicros = micros;

@@ -241,10 +241,12 @@ public final class Timeouts {
 
   /**
    * The failed regencies may have lacked a member, so they say nothing about the network. Nor does
-   * this one.
+   * this one, nor how long instances took meanwhile.
    */
   public void endBackOff() {
     doublings = 0;
+    slowest.clear();
+    waited.clear();
     isExcused = true;
   }
 
