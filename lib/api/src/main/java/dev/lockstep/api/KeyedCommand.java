@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
  * Invoker#withIdempotencyKey}.
  *
  * <pre>
- * command   8 fixed bytes, 16 bytes of the key's SHA-256, 16 bytes of the request's, the service's command
+ * command   7 fixed bytes, u8 1 or with a deadline 2, 16 bytes of the key's SHA-256, 16 bytes of the request's, the service's command
  * reply     u8 {@link Status}, the service's reply
  * </pre>
  */
@@ -22,9 +22,17 @@ public final class KeyedCommand {
   /** The longest key, in characters. */
   public static final int MAX_KEY_LENGTH = 255;
 
+  /**
+   * An attempt with a deadline is executed only while its session is younger than about this. So a
+   * client sends it in a session that is less than half as old.
+   */
+  public static final long DEADLINE_MICROS = 120_000_000;
+
   private static final int HASH_BYTES = 16;
-  private static final byte[] MAGIC = {(byte) 0xff, 'K', 'E', 'Y', 'E', 'D', 0, 1};
-  private static final int HEAD_BYTES = MAGIC.length + 2 * HASH_BYTES;
+  private static final byte[] MAGIC = {(byte) 0xff, 'K', 'E', 'Y', 'E', 'D', 0};
+  private static final byte PLAIN = 1;
+  private static final byte WITH_DEADLINE = 2;
+  private static final int HEAD_BYTES = MAGIC.length + 1 + 2 * HASH_BYTES;
 
   /** What became of the command. The ordinals are part of the format. */
   public enum Status {
@@ -39,7 +47,9 @@ public final class KeyedCommand {
     /** The key belongs to another request. */
     REUSED,
     /** The client has no room for another key. */
-    FULL;
+    FULL,
+    /** This attempt came after its deadline. */
+    LATE;
 
     /** A reply with this status. */
     public byte[] with(byte[] result) {
@@ -87,6 +97,7 @@ public final class KeyedCommand {
       MessageDigest sha = MessageDigest.getInstance("SHA-256");
       return ByteBuffer.allocate(HEAD_BYTES + command.length)
           .put(MAGIC)
+          .put(PLAIN)
           .put(sha.digest(key.getBytes(UTF_8)), 0, HASH_BYTES)
           .put(sha.digest(request), 0, HASH_BYTES)
           .put(command)
@@ -100,12 +111,25 @@ public final class KeyedCommand {
   public static boolean isOne(byte[] bytes) {
     return bytes.length >= HEAD_BYTES
         && bytes[0] == MAGIC[0]
-        && Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length);
+        && Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)
+        && (bytes[MAGIC.length] == PLAIN || bytes[MAGIC.length] == WITH_DEADLINE);
+  }
+
+  /** A copy of a keyed command that has a {@linkplain #DEADLINE_MICROS deadline}. */
+  public static byte[] withDeadline(byte[] keyed) {
+    byte[] copy = keyed.clone();
+    copy[MAGIC.length] = WITH_DEADLINE;
+    return copy;
+  }
+
+  /** Whether a keyed command has one. */
+  public static boolean hasDeadline(byte[] keyed) {
+    return keyed[MAGIC.length] == WITH_DEADLINE;
   }
 
   /** The two hashes of a keyed command. */
   public static ByteBuffer hashes(byte[] keyed) {
-    return ByteBuffer.wrap(keyed, MAGIC.length, 2 * HASH_BYTES);
+    return ByteBuffer.wrap(keyed, MAGIC.length + 1, 2 * HASH_BYTES);
   }
 
   /** The service's command, whether or not the bytes have a key. */
@@ -130,6 +154,10 @@ public final class KeyedCommand {
           throw new InvocationException(
               InvocationException.Outcome.REFUSED,
               "the idempotency key belongs to another command, which was executed");
+      case LATE ->
+          throw new InvocationException(
+              InvocationException.Outcome.NOT_EXECUTED,
+              "this attempt was delayed beyond its deadline; repeat it with the same key");
       case FULL ->
           throw new InvocationException(
               InvocationException.Outcome.BUSY,

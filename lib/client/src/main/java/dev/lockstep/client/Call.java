@@ -12,6 +12,7 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.client.ClientResult;
 import dev.lockstep.protocol.client.Invocation;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.view.GroupRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -49,7 +50,7 @@ final class Call extends Invocation {
     super(
         session.lane(),
         kind,
-        Objects.requireNonNull(operation, "operation"),
+        withDeadline(session, kind, Objects.requireNonNull(operation, "operation")),
         ofBytes(comparator, listener),
         ofBytes(extractor),
         System.nanoTime() / 1000 + Math.min(session.timeoutMicros(), Long.MAX_VALUE / 2));
@@ -58,6 +59,19 @@ final class Call extends Invocation {
     read = kind == Request.Kind.UNORDERED;
     operationBytes = operation.length;
     keyed = !read && KeyedCommand.isOne(operation);
+  }
+
+  private static byte[] withDeadline(Caller session, Request.Kind kind, byte[] operation) {
+    return kind == Request.Kind.ORDERED
+            && KeyedCommand.isOne(operation)
+            && GroupRule.KEYED_DEADLINES.holdsIn(session.proxy().view())
+        ? KeyedCommand.withDeadline(operation)
+        : operation;
+  }
+
+  @Override
+  protected long oldestSessionMicros() {
+    return keyed ? KeyedCommand.DEADLINE_MICROS / 2 : super.oldestSessionMicros();
   }
 
   /** For the core; null to compare digests. */

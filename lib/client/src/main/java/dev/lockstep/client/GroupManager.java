@@ -4,10 +4,12 @@ import dev.lockstep.api.InvocationException;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ViewRules;
 import dev.lockstep.crypto.ManagerKey;
+import dev.lockstep.network.wire.ServiceRange;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.view.CertifiedView;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
@@ -16,8 +18,13 @@ import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import dev.lockstep.protocol.view.VoteSet;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -46,6 +53,8 @@ public final class GroupManager {
   private static final long LOOK_MILLIS = 50;
 
   private static final long LOOK_MILLIS_MOST = 1_000;
+
+  private static final int ANSWER_SECONDS = 10;
 
   private final Digest domain;
   private final ServiceProxy proxy;
@@ -204,7 +213,7 @@ public final class GroupManager {
 
   private ViewChange.Result submit(
       View base, UnaryOperator<ViewChange> change, Function<ViewChange, List<Signed>> approvals) {
-    ViewChange wanted = change.apply(ViewChange.of(base));
+    ViewChange wanted = withDeployedCode(change.apply(ViewChange.of(base)));
     try {
       ViewRules.check(base, wanted);
     } catch (IllegalArgumentException e) {
@@ -218,6 +227,50 @@ public final class GroupManager {
       throw new IllegalStateException("no answer");
     }
     return result;
+  }
+
+  /**
+   * A switch of the service names the code that executes it. This adds the code that a quorum of
+   * the members runs, if that has a later version than the switch.
+   */
+  public ViewChange withDeployedCode(ViewChange change) {
+    View view = view();
+    if (change.serviceVersion() <= view.serviceVersion()
+        || !GroupRule.NAMED_MIGRATION_CODE.holdsUnder(change.rulesVersion())) {
+      return change;
+    }
+    Map<Integer, Set<Integer>> byNewest = new TreeMap<>();
+    deployedVersions(ANSWER_SECONDS)
+        .forEach(
+            (id, range) ->
+                range.ifPresent(
+                    known ->
+                        byNewest.computeIfAbsent(known.newest(), any -> new HashSet<>()).add(id)));
+    for (Map.Entry<Integer, Set<Integer>> each : byNewest.entrySet()) {
+      if (each.getKey() > change.codeVersion() && isQuorum(view, each.getValue())) {
+        return change.withCodeVersion(each.getKey());
+      }
+    }
+    return change;
+  }
+
+  /** The versions that the code of each member and learner has; empty if it does not answer. */
+  public Map<Integer, Optional<ServiceRange>> deployedVersions(int seconds) {
+    Map<Integer, CompletableFuture<byte[]>> answers = new TreeMap<>();
+    view()
+        .everybody()
+        .map(View.Member::replica)
+        .forEach(
+            id ->
+                answers.put(
+                    id,
+                    proxy
+                        .askOne(id, ServiceRange.QUESTION.array())
+                        .orTimeout(seconds, TimeUnit.SECONDS)
+                        .exceptionally(failure -> new byte[0])));
+    Map<Integer, Optional<ServiceRange>> ranges = new TreeMap<>();
+    answers.forEach((id, answer) -> ranges.put(id, ServiceRange.decode(answer.join())));
+    return ranges;
   }
 
   /** Signs a change with each key of this manager that the view names. */

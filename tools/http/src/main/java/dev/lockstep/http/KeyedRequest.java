@@ -89,7 +89,10 @@ final class KeyedRequest {
     if (status == KeyedCommand.Status.REUSED) {
       throw IdempotencyKeys.reused();
     }
-    isReplay = status != KeyedCommand.Status.FIRST && status != KeyedCommand.Status.FULL;
+    isReplay =
+        status != KeyedCommand.Status.FIRST
+            && status != KeyedCommand.Status.FULL
+            && status != KeyedCommand.Status.LATE;
     return KeyedCommand.result(reply);
   }
 }

@@ -270,7 +270,7 @@ public final class GroupSession implements AutoCloseable {
     }
     requireFit(base, next, up);
     if (next.serviceVersion() > base.serviceVersion()) {
-      new DeployedVersions(this).require(next.serviceVersion(), assumesUpgraded);
+      new DeployedVersions(this).require(next, assumesUpgraded);
     }
     if (!assumesUpgraded) {
       UpgradeCheck.run(this, base, wanted);
@@ -320,7 +320,9 @@ public final class GroupSession implements AutoCloseable {
         now -> {
           try {
             return Owner.withManagers(
-                manager.view(), Weights.rebalanced(manager.view(), wanted.apply(now)), newcomers);
+                manager.view(),
+                Weights.rebalanced(manager.view(), manager.withDeployedCode(wanted.apply(now))),
+                newcomers);
           } catch (IllegalArgumentException e) {
             throw new GroupException("nothing was changed: " + e.getMessage());
           }

@@ -160,13 +160,15 @@ public final class Bundler {
       Invocation first = waiting.firstOrNull();
       if (first != null) {
         needsSession.accept(handleOf(first));
-        client.renewIfIdle(handleOf(first));
+        client.renewIfIdle(handleOf(first), first.oldestSessionMicros());
       }
       if (first == null) {
         line.remove().inLine = false;
       } else if (first.ended) {
         continue; // there is no session for it
-      } else if (first.isRead() ? readsOvertake(carrier) : !hasWindow(carrier, first.lane)) {
+      } else if (first.isRead()
+          ? readsOvertake(carrier)
+          : !hasWindow(carrier, first.lane) || awaitsRenewal(first)) {
         line.add(line.remove());
         blocked++;
       } else if (client.hasRoom(first.command.length)) {
@@ -224,8 +226,14 @@ public final class Bundler {
         && Bundle.OVERHEAD_BYTES + next.command.length <= room
         && isSociable(first)
         && isSociable(next)
-        && handleOf(next) == handle);
+        && handleOf(next) == handle
+        && !awaitsRenewal(next));
     client.call(handle, first.isRead(), asOne(id, calls, deadline));
+  }
+
+  /** Its session is renewed once the requests that are under way in it have their answers. */
+  private boolean awaitsRenewal(Invocation call) {
+    return client.isOlder(handleOf(call), call.oldestSessionMicros());
   }
 
   private static boolean isSociable(Invocation call) {

@@ -286,8 +286,13 @@ public final class Client {
   }
 
   /** Before calls are sent in a session that was not used for half of its life, it gets another. */
-  void renewIfIdle(long handle) {
-    sessions.renewIfIdle(handle);
+  void renewIfIdle(long handle, long oldestMicros) {
+    sessions.renewIfIdle(handle, oldestMicros);
+  }
+
+  /** Whether the handle's session was asked for longer ago than this. */
+  boolean isOlder(long handle, long micros) {
+    return sessions.isOlder(handle, micros);
   }
 
   RequestSender sender() {

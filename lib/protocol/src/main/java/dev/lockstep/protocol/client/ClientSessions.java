@@ -89,15 +89,26 @@ final class ClientSessions {
     }
   }
 
-  /** Reopens a session that may soon expire, or has: of a call in it nobody could say anything. */
-  void renewIfIdle(long handle) {
+  /**
+   * Reopens a session that may soon expire, or has: of a call in it nobody could say anything. The
+   * same for one that is older than its next call allows.
+   */
+  void renewIfIdle(long handle, long oldestMicros) {
     Session session = sessions.get(handle);
     if (session != null
         && session.state == Session.State.OPEN
         && session.outstanding.isEmpty()
-        && sender.now() - session.usedMicros >= sender.view().limits().sessionTimeoutMicros() / 2) {
+        && (sender.now() - session.usedMicros >= sender.view().limits().sessionTimeoutMicros() / 2
+            || isOlder(handle, oldestMicros))) {
       reopen(handle);
     }
+  }
+
+  boolean isOlder(long handle, long micros) {
+    Session session = micros == Long.MAX_VALUE ? null : sessions.get(handle);
+    return session != null
+        && Math.max(sender.now() - session.askedMicros, sender.wall() - session.askedWallMicros)
+            > micros;
   }
 
   void close(long handle) {
@@ -172,6 +183,8 @@ final class ClientSessions {
     session.closes = closes != 0 || unclosed.isEmpty() ? closes : unclosed.remove();
     session.lateOpens = 0;
     session.usedMicros = sender.now();
+    session.askedMicros = sender.now();
+    session.askedWallMicros = sender.wall();
     makeOpen(session, sender.now());
   }
 

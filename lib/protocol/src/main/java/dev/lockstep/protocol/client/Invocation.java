@@ -56,6 +56,11 @@ public abstract class Invocation {
     return deadlineMicros;
   }
 
+  /** It is sent in no older session than this (RULES 57). */
+  protected long oldestSessionMicros() {
+    return Long.MAX_VALUE;
+  }
+
   final boolean isRead() {
     return kind == Request.Kind.UNORDERED;
   }

@@ -39,6 +39,11 @@ final class Session {
   /** When it was last asked for, or something was sent in it. */
   long usedMicros;
 
+  /** When it was last asked for, by the two clocks. The first may stop while a machine sleeps. */
+  long askedMicros;
+
+  long askedWallMicros;
+
   /** How many OPENs in a row came too late. */
   int lateOpens;
 

@@ -33,6 +33,9 @@ public final class Batch {
   private final List<Reference> references;
   private final Digest digest;
 
+  /** In place of a time, in a {@link #noop}. */
+  public static final long NOOP_MICROS = 0;
+
   private static final String LABEL = "LOCKSTEP-BATCH";
 
   public Batch(Header header, List<Reference> references) {
@@ -59,7 +62,7 @@ public final class Batch {
 
   /** The one empty batch that fills a hole below a bound instance (RULES 19). */
   public static Batch noop(int view, long instance, Digest ancestor) {
-    return new Batch(new Header(view, instance, 0, Digest.ZERO, 0, ancestor), List.of());
+    return new Batch(new Header(view, instance, NOOP_MICROS, Digest.ZERO, 0, ancestor), List.of());
   }
 
   /** Canonical bytes, the input of the digest. */

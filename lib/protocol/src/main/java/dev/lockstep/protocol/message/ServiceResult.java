@@ -10,13 +10,15 @@ import java.util.Objects;
  * much must not hold up the protocol.
  *
  * @param droppedBytes the length of a result whose bytes were not kept, and otherwise 0
+ * @param isLocal whether it holds the answer to an ordered read. That may fail on one replica
+ *     alone, so it must not enter the replicated state (RULES 11)
  */
-public record ServiceResult(Bytes bytes, Digest digest, int droppedBytes) {
+public record ServiceResult(Bytes bytes, Digest digest, int droppedBytes, boolean isLocal) {
   /** Of a command that answers nothing. */
   public static final ServiceResult EMPTY = of(Bytes.EMPTY);
 
   /** Of a command that has no result. Its caller is told that it was executed (RULES 11). */
-  public static final ServiceResult NONE = new ServiceResult(Bytes.EMPTY, EMPTY.digest, 1);
+  public static final ServiceResult NONE = new ServiceResult(Bytes.EMPTY, EMPTY.digest, 1, false);
 
   public ServiceResult {
     Objects.requireNonNull(bytes, "bytes");
@@ -25,12 +27,17 @@ public record ServiceResult(Bytes bytes, Digest digest, int droppedBytes) {
 
   /** With its bytes. */
   public ServiceResult(Bytes bytes, Digest digest) {
-    this(bytes, digest, 0);
+    this(bytes, digest, 0, false);
   }
 
   /** Only the digest and the length of this result (RULES 11). */
   public ServiceResult dropped() {
-    return new ServiceResult(Bytes.EMPTY, digest, bytes.length());
+    return new ServiceResult(Bytes.EMPTY, digest, bytes.length(), isLocal);
+  }
+
+  /** The same, kept out of the replicated state. */
+  public ServiceResult local() {
+    return new ServiceResult(bytes, digest, droppedBytes, true);
   }
 
   /** Whether its bytes are gone. */

@@ -6,7 +6,9 @@ import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.port.Divergence;
 import dev.lockstep.protocol.replica.facts.Peers;
 import dev.lockstep.protocol.replica.facts.Slot;
+import dev.lockstep.protocol.state.ReplyCache;
 import dev.lockstep.protocol.view.View;
+import java.util.Map;
 
 /**
  * What can be asked of a replica, on its thread, when it is to be understood or checked: questions
@@ -98,6 +100,12 @@ public final class Inspection {
   /** Digest of the delivered session state, equal at equal {@link Replica#lastDelivered}. */
   public Digest sessionHash() {
     return parts.sessions.hash();
+  }
+
+  /** The last executed instance, and a digest of the replies that a checkpoint of it holds. */
+  public Map.Entry<Long, Digest> replyHash() {
+    ReplyCache replies = parts.held;
+    return Map.entry(replies.lastInstance(), Digest.hash(replies.snapshot().array()));
   }
 
   /** The protocol's part of a checkpoint at the last delivered instance, which must be executed. */

@@ -59,6 +59,9 @@ final class Startup implements DeliveryListener {
   /** Where that run began before the first decision was delivered again. */
   private long firstServed = 1;
 
+  /** The service's code must not execute the next stored decision. */
+  private boolean isBarred;
+
   /** The highest instance that it voted on. */
   private long highestVoted;
 
@@ -165,7 +168,10 @@ final class Startup implements DeliveryListener {
         runFrom = instance == runTo + 1 ? runFrom : instance;
         runTo = instance;
         if (instance == log.last() + 1) {
-          deliverer.replay(decided);
+          isBarred = !deliverer.replay(decided);
+        }
+        if (isBarred) {
+          voice.onDroppedVotes(instance); // storage hands over no votes on what it has decided
         }
       }
     }

@@ -101,6 +101,11 @@ public interface DeliveryRule {
     return GroupRule.STEADY_TIME.holdsIn(view);
   }
 
+  /** Whether the time of a NOOP is passed over (F108). */
+  default boolean skipsNoops(View view) {
+    return GroupRule.TIMELESS_NOOPS.holdsIn(view);
+  }
+
   /**
    * Proposed times that differ by more than this come from clocks that were set. It is well above
    * the range in which voters let a leader choose, so a Byzantine one cannot feign that.
@@ -112,6 +117,21 @@ public interface DeliveryRule {
   /** Whether idempotency keys age by the sessions' clock, and outlast them (RULES 57, F97). */
   default boolean keysOutlastSessions(View view) {
     return GroupRule.KEYS_OUTLAST_SESSIONS.holdsIn(view);
+  }
+
+  /** Whether the results of ordered reads stay out of the replicated state (RULES 11, F110). */
+  default boolean keepsReadsLocal(int rulesVersion) {
+    return GroupRule.LOCAL_READ_RESULTS.holdsUnder(rulesVersion);
+  }
+
+  /** Whether only the code that a switch of the service names may execute it (RULES 49, F112). */
+  default boolean bindsSwitchToCode(View view) {
+    return GroupRule.NAMED_MIGRATION_CODE.holdsIn(view);
+  }
+
+  /** Whether a keyed command is refused after its deadline (RULES 57, F111). */
+  default boolean refusesLateAttempts() {
+    return true;
   }
 
   /** Whether so many sessions or OPENs leave room only for clients that have few. */

@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.state;
 
+import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.rules.DeliveryRule;
 import dev.lockstep.protocol.view.View;
 import java.util.function.LongFunction;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 public final class GroupTime {
   /** While the time is ahead of the clocks, a batch is ordered at least so often. */
   static final long BEAT_MICROS = 10_000_000;
+
+  /** In place of a pace: the managers have corrected the time, and only NOOPs have come since. */
+  private static final long CORRECTING = -1;
 
   /** The state after an instance. */
   record Reading(long micros, long pace) {}
@@ -63,9 +67,13 @@ public final class GroupTime {
           rule.deliveredTime(before.micros, proposed, before.pace),
           rule.isFarAhead(before.micros, proposed) ? Math.max(before.pace, proposed) : 0);
     }
+    boolean isCorrecting = before.pace == CORRECTING || isCorrectedAt(next, view);
+    if (proposed == Batch.NOOP_MICROS && rule.skipsNoops(view)) {
+      return new Reading(before.micros + 1, isCorrecting ? CORRECTING : before.pace);
+    }
     long leap = rule.leapMicros(view.limits());
     long lead = before.micros - proposed;
-    if (lead > leap / 2 && isCorrectedAt(next, view)) {
+    if (lead > leap / 2 && isCorrecting) {
       return new Reading(proposed, 0);
     }
     // Once ahead, it stays so down to half the lead: jitter must not make it stand still.
@@ -112,6 +120,9 @@ public final class GroupTime {
       return deadline;
     }
     long leap = rule.leapMicros(view.limits());
+    if (pace == CORRECTING) {
+      return 0;
+    }
     boolean wentBack = (pace == 0 ? micros : pace) - wall > leap;
     if (wentBack || (micros - wall > leap / 2 && isCorrectedAt(instance + 1, view))) {
       return 0;

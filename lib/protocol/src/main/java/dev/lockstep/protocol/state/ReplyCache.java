@@ -41,6 +41,9 @@ public final class ReplyCache implements ReplicatedPart {
   /** What a held reply costs beside its result: objects and references, roughly. */
   public static final int OVERHEAD_BYTES = 128;
 
+  /** Results of reads may take this part of the limit in addition. */
+  private static final int LOCAL_PART = 4;
+
   private record Session(long id, ClientId client, Recent<HeldReply> replies) {}
 
   /**
@@ -58,12 +61,15 @@ public final class ReplyCache implements ReplicatedPart {
   /** Results of the current batch that came without their bytes; they count until its end. */
   private final List<HeldReply> dropped = new ArrayList<>();
 
+  private final LocalResults local;
+
   private long heldBytes;
   private long lastInstance;
   private long timeMicros;
 
   public ReplyCache(Limits limits) {
     this.limits = limits;
+    local = new LocalResults(limits.replyCacheBytes() / LOCAL_PART);
   }
 
   // ---- execution ----------------------------------------------------------------------------
@@ -117,6 +123,15 @@ public final class ReplyCache implements ReplicatedPart {
   }
 
   private Message.Reply execute(int viewId, Reference reference, ServiceResult result) {
+    if (result.isLocal()) {
+      Message.Reply forgotten = execute(viewId, reference, ServiceResult.NONE);
+      if (result.isDropped() || !limits.isSendable(result.bytes())) {
+        return forgotten;
+      }
+      local.add(reference.digest(), result);
+      return reply(
+          viewId, reference, Outcome.EXECUTED, result.digest(), result.bytes(), lastInstance);
+    }
     HeldReply held =
         new HeldReply(reference.digest(), lastInstance, result.digest(), result.bytes());
     if (result.isDropped()) {
@@ -247,9 +262,13 @@ public final class ReplyCache implements ReplicatedPart {
     if (!held.request.equals(reference.digest())) {
       return empty(viewId, reference, Outcome.CONFLICT);
     }
-    return !held.hasResult()
+    if (held.hasResult()) {
+      return reply(viewId, reference, Outcome.EXECUTED, held);
+    }
+    ServiceResult read = local.take(reference.digest());
+    return read == null
         ? empty(viewId, reference, Outcome.FORGOTTEN)
-        : reply(viewId, reference, Outcome.EXECUTED, held);
+        : reply(viewId, reference, Outcome.EXECUTED, read.digest(), read.bytes(), held.instance);
   }
 
   private static Message.Reply reply(int viewId, Reference reference, Opened opened) {
@@ -411,6 +430,7 @@ public final class ReplyCache implements ReplicatedPart {
     sessions.clear();
     opens.clear();
     byPosition.clear();
+    local.clear();
     heldBytes = 0;
     Decoder in = new Decoder(snapshot.array(), CodecLimits.DEFAULTS);
     if (in.u8() != VERSION) {

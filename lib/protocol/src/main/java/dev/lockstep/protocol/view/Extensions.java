@@ -45,7 +45,13 @@ public record Extensions(Map<Key, Integer> values) {
     /**
      * How often the managers have corrected the time (RULES 7). From {@link RulesVersion#FOURTH}.
      */
-    TIME("time=", 0);
+    TIME("time=", 0),
+
+    /**
+     * The newest version of the code that executes a switch, if that is above the switch's own
+     * (RULES 49). From {@link RulesVersion#FIFTH}.
+     */
+    CODE("code=", 0);
 
     private final String label;
     private final int unstated;
@@ -110,7 +116,9 @@ public record Extensions(Map<Key, Integer> values) {
             Key.SERVICE,
             view.serviceVersion(),
             Key.TIME,
-            view.timeCorrections()));
+            view.timeCorrections(),
+            Key.CODE,
+            Key.CODE.in(view.revoked())));
   }
 
   /** The stated value, or that of a view which states none. */
@@ -155,7 +163,10 @@ public record Extensions(Map<Key, Integer> values) {
       values.put(in.oneOf(Key.values(), "extension"), in.i32());
     }
     Extensions read = new Extensions(values);
-    int oldest = values.containsKey(Key.TIME) ? RulesVersion.FOURTH : RulesVersion.THIRD;
+    int oldest =
+        values.containsKey(Key.CODE)
+            ? RulesVersion.FIFTH
+            : values.containsKey(Key.TIME) ? RulesVersion.FOURTH : RulesVersion.THIRD;
     if (read.get(Key.RULES) < oldest || read.get(Key.RULES) > RulesVersion.NEWEST) {
       throw in.refuse("extensions for rules version " + read.get(Key.RULES));
     }

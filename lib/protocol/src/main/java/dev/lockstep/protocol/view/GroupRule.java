@@ -32,7 +32,15 @@ public enum GroupRule {
   /** Idempotency keys age by the sessions' clock, and outlast the sessions. */
   KEYS_OUTLAST_SESSIONS(4),
   /** The limits on sessions are the same in a group that release 0.1 has founded. */
-  SHARED_SESSION_LIMITS(5);
+  SHARED_SESSION_LIMITS(5),
+  /** A NOOP's time is no reading of a clock. */
+  TIMELESS_NOOPS(5),
+  /** The result of an ordered read is not replicated state. */
+  LOCAL_READ_RESULTS(5),
+  /** A switch of the service names the version of the code that migrates. */
+  NAMED_MIGRATION_CODE(5),
+  /** A keyed command can have a deadline. */
+  KEYED_DEADLINES(5);
 
   private final int since;
 

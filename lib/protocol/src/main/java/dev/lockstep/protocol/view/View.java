@@ -306,6 +306,11 @@ public record View(
     return Extensions.Key.SERVICE.in(revoked);
   }
 
+  /** The newest version of the code that executes the switch to {@link #serviceVersion}. */
+  public int codeVersion() {
+    return Math.max(serviceVersion(), Extensions.Key.CODE.in(revoked));
+  }
+
   /** How often the managers have corrected the group's time (RULES 7). */
   public int timeCorrections() {
     return GroupRule.STEADY_TIME.holdsIn(this) ? Extensions.Key.TIME.in(revoked) : 0;

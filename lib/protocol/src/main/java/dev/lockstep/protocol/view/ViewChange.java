@@ -211,6 +211,17 @@ public record ViewChange(
     return upgraded(extensions.and(Extensions.ofService(version)));
   }
 
+  /** The switch is executed by code with this newest version, which is above the switch's own. */
+  public ViewChange withCodeVersion(int version) {
+    return upgraded(extensions.and(new Extensions(Map.of(Extensions.Key.CODE, version))))
+        .withRules(RulesVersion.FIFTH);
+  }
+
+  /** See {@link View#codeVersion}. */
+  public int codeVersion() {
+    return Math.max(serviceVersion(), Extensions.Key.CODE.in(extensions.raise(revoked)));
+  }
+
   /** The group switches to {@link RulesVersion#THIRD}, and cannot go back. */
   public ViewChange withThirdRules() {
     return withRules(RulesVersion.THIRD);
@@ -229,12 +240,12 @@ public record ViewChange(
 
   /**
    * A time that is ahead of the clocks goes back to them when the view begins, and so does the
-   * budget for tuning. The rules switch at least to {@link RulesVersion#FOURTH}.
+   * budget for tuning. The rules switch at least to {@link RulesVersion#FIFTH}.
    */
   public ViewChange withCorrectedTime() {
     int count = Extensions.Key.TIME.in(revoked) + 1;
     return upgraded(extensions.and(new Extensions(Map.of(Extensions.Key.TIME, count))))
-        .withRules(RulesVersion.FOURTH)
+        .withRules(RulesVersion.FIFTH)
         .withPolicy(limits.policy().tunedUntil(0));
   }
 

@@ -460,4 +460,29 @@ class BundlerTest {
     turn().forEach(this::answer);
     assertThat(ended).contains("x X").hasSizeLessThan(4 * IN_FLIGHT);
   }
+
+  @Test
+  void aCallThatNeedsAYoungSessionWaitsForOneAndKeepsItsPlace() {
+    warm();
+    call(one, "a");
+    final Request underWay = assertSent("a").get(0);
+    harness.now += 2 * MILLI;
+    harness.client.onTime(harness.now, harness.now);
+    bundler.add(
+        new Invocation(one, Request.Kind.ORDERED, new byte[] {'k'}, null, null, Long.MAX_VALUE) {
+          @Override
+          protected long oldestSessionMicros() {
+            return MILLI;
+          }
+
+          @Override
+          protected void onEnded(Status status, byte[] resultOrNull) {}
+        });
+    call(one, "b");
+    assertSent();
+    answer(underWay);
+    bundler.endTurn();
+    fence(warmed + 1);
+    assertThat(assertSent("k,b").get(0).session()).isEqualTo(SESSION + 1);
+  }
 }

@@ -97,6 +97,24 @@ class GroupTimeTest {
     assertThat(propose(NOON + YEAR, NOON + 2 * SECOND)).isEqualTo(1);
   }
 
+  /** F108. */
+  @Test
+  void correctionWaitsForTheFirstProposal() {
+    first = first.withRulesVersion(5);
+    propose(NOON + YEAR, NOON);
+    correct();
+    assertThat(propose(0, 0)).isEqualTo(1);
+    assertThat(time.nextBatchAt(NEVER, NOON)).isZero();
+    propose(NOON + SECOND);
+    assertThat(time.micros()).isEqualTo(NOON + SECOND);
+  }
+
+  @Test
+  void noopDoesNotStopATimeThatIsAhead() {
+    first = first.withRulesVersion(5);
+    assertThat(propose(NOON + YEAR, NOON, 0, NOON + SECOND)).isEqualTo(SECOND);
+  }
+
   @Test
   void correctionLeavesARightTimeAlone() {
     propose(NOON);

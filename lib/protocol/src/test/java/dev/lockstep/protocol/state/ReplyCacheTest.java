@@ -19,6 +19,7 @@ import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.protocol.message.ServiceResult;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -386,5 +387,22 @@ class ReplyCacheTest {
     Effects next = script.deliver(script.now + 1);
     assertThatThrownBy(() -> cache.executed(VIEW, next, List.of(ServiceResult.EMPTY)))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  /** F110. */
+  @Test
+  void aReadThatFailsOnOneReplicaLeavesTheSameState() {
+    List<Bytes> states = new ArrayList<>();
+    for (ServiceResult result : List.of(ServiceResult.NONE, ServiceResult.of(bytes("x")))) {
+      Script own = new Script();
+      own.results = any -> result.local();
+      Request read = ordered(ALICE, own.session(ALICE, 1), 1, "x");
+      own.batch(read);
+      states.add(own.cache.snapshot());
+      assertThat(own.reply().result()).isEqualTo(result.bytes());
+      assertThat(own.cache.answer(VIEW, read)).isEqualTo(own.reply());
+      assertThat(own.cache.answer(VIEW, read).outcome()).isEqualTo(Outcome.FORGOTTEN);
+    }
+    assertThat(states.get(0)).isEqualTo(states.get(1));
   }
 }

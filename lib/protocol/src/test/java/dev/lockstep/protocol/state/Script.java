@@ -113,11 +113,13 @@ final class Script {
     for (Effects.Effect effect : effects.effects()) {
       if (effect.verdict() == Verdict.EXECUTE) {
         Request body = bodies.apply(effect.reference().digest());
-        operations.get(batch.instance()).add(ServiceResult.of(body.operation()));
+        operations.get(batch.instance()).add(results.apply(body.operation()));
       }
     }
     return effects;
   }
+
+  Function<Bytes, ServiceResult> results = ServiceResult::of;
 
   private final Map<Long, List<ServiceResult>> operations = new HashMap<>();
 

@@ -17,7 +17,6 @@ import dev.lockstep.replica.checkpoints.ReadBack;
 import dev.lockstep.replica.clients.ContactCore;
 import dev.lockstep.replica.clients.RequestIntake;
 import dev.lockstep.replica.clients.SignatureWorker;
-import dev.lockstep.replica.execution.KeyTable;
 import dev.lockstep.replica.execution.ServiceExecutor;
 import dev.lockstep.replica.execution.ServiceTimer;
 import dev.lockstep.replica.execution.ServiceWork;
@@ -131,7 +130,7 @@ public final class ReplicaAssembly {
     timer = new ServiceTimer(given.service(), this::tellDeadline);
     executor.setTimer(timer);
     executor.setGenerations(given.domains());
-    executor.setKeys(new KeyTable(given.rules().delivery()));
+    executor.setRule(given.rules().delivery());
     executor.start();
     serviceWatch.begin(environment.queue("watch"));
     StartState state =
@@ -146,14 +145,11 @@ public final class ReplicaAssembly {
     core.onDroppedVotes(log.droppedVotes());
     long covered = state.checkpoint() == null ? 0 : state.checkpoint().instance();
     serviceWatch.startFrom(given, state, log.readableUpTo(covered), core, protocol.loop());
-    // A log from instance 1 may be of a version that the code has dropped.
-    if (covered > 0 || executor.canExecute(given.firstView(), given.firstView())) {
-      new LogReplay(self, log, failStop, environment)
-          .run(
-              covered,
-              (part, done) ->
-                  protocol.loop().execute(() -> protocol.replay(core, ports, state, part, done)));
-    }
+    new LogReplay(self, log, failStop, environment)
+        .run(
+            covered,
+            (part, done) ->
+                protocol.loop().execute(() -> protocol.replay(core, ports, state, part, done)));
     serviceWatch.onReplayed(given);
     environment.await(
         CompletableFuture.runAsync(() -> protocol.start(core, ports, state), protocol.loop()),

@@ -19,9 +19,9 @@ import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.protocol.message.Statements;
-import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.execution.BatchExecution;
+import dev.lockstep.replica.execution.KeyTable;
 import dev.lockstep.replica.runtime.ReplicaCounters;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -160,7 +160,7 @@ public final class RequestIntake {
       return requestVerifierOrNull.isValid(client, command);
     }
     return requestVerifierOrNull.isValid(client, KeyedCommand.command(command))
-        && (GroupRule.IDEMPOTENCY_KEYS.holdsIn(view.get())
+        && (KeyTable.understands(view.get(), command)
             || requestVerifierOrNull.isValid(client, command));
   }
 

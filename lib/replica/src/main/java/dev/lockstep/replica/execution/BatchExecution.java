@@ -13,6 +13,7 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.replica.delivery.BatchResults;
+import dev.lockstep.protocol.rules.DeliveryRule;
 import dev.lockstep.replica.execution.ServiceWork.Executed;
 import dev.lockstep.replica.runtime.Latencies;
 import dev.lockstep.storage.CommandMarker;
@@ -39,6 +40,7 @@ public final class BatchExecution {
   private final ServiceFailures failures;
   private final AtomicReference<MessageContext> running;
   private final BatchOutbox outbox;
+  private final DeliveryRule rule;
   private final KeyTable keys;
   private final ThrownCommands thrown;
   private final CommandMarker marker;
@@ -54,6 +56,9 @@ public final class BatchExecution {
 
   /** A read has failed that other replicas may have answered. */
   private boolean repliesMayDiffer;
+
+  /** Whether a command of the current request was a read that may fail on this replica alone. */
+  private boolean hasRead;
 
   /** One for each request that is done. */
   private final BatchResults results;
@@ -89,6 +94,7 @@ public final class BatchExecution {
       Executable service,
       Replier replier,
       BatchOutbox outbox,
+      DeliveryRule rule,
       KeyTable keys,
       int resultBytes,
       ServiceFailures failures,
@@ -110,6 +116,7 @@ public final class BatchExecution {
     this.failures = failures;
     this.running = running;
     this.outbox = outbox;
+    this.rule = rule;
     this.keys = keys;
     results = new BatchResults(delivery, resultBytes);
   }
@@ -177,10 +184,12 @@ public final class BatchExecution {
     requestRoom -= kept == null ? 0 : kept.length;
     replies[next++] = kept;
     if (next == first + request.commands()) {
-      results.add(
+      ServiceResult result =
           !request.isBundle() && reply == Bundle.LEFT_OUT
               ? ServiceResult.NONE
-              : hashed(Bundle.result(request, replies, first, resultBytes)));
+              : hashed(Bundle.result(request, replies, first, resultBytes));
+      results.add(hasRead && rule.keepsReadsLocal(batch.rulesVersion()) ? result.local() : result);
+      hasRead = false;
       thrown.record(current.client(), request, threw);
       threw.clear();
       Arrays.fill(replies, first, next, null); // long results are not to be held twice
@@ -217,7 +226,7 @@ public final class BatchExecution {
   }
 
   private KeyTable.Claim claim(int i) {
-    KeyTable.Claim claim = keys.claim(contexts[i].client(), commands[i]);
+    KeyTable.Claim claim = keys.claim(contexts[i].client(), contexts[i].session(), commands[i]);
     if (claim != null) {
       commands[i] = KeyedCommand.command(commands[i]);
     }
@@ -265,6 +274,7 @@ public final class BatchExecution {
       threw.put(i - first, e.getClass().getName());
       return null;
     } finally {
+      hasRead |= contexts[i].isRead() && !isKeyed;
       running.setRelease(null);
     }
   }

@@ -29,24 +29,31 @@ public final class HeapGuard {
   private final Supplier<@Nullable Object> runningRead;
   private final List<Executor> others;
   private final LongSupplier usedBytes;
+  private final LongSupplier keptBytes;
   private final long heapBytes;
   private final Runnable standStill = this::standStill;
   private volatile boolean isPaused;
   private @Nullable Object seen;
   private long usedBefore;
+  private long keptBefore;
 
   /** Only a new peak is a reason for another pause during the same read. */
   private boolean wasPaused;
 
-  /** The supplier gives another object for each read, and null between reads. */
+  /**
+   * @param runningRead gives another object for each read, and null between reads
+   * @param keptBytes what of the used bytes has outlasted collections, and so is not mere garbage
+   */
   public HeapGuard(
       Supplier<@Nullable Object> runningRead,
       List<Executor> others,
       LongSupplier usedBytes,
+      LongSupplier keptBytes,
       long heapBytes) {
     this.runningRead = runningRead;
     this.others = others;
     this.usedBytes = usedBytes;
+    this.keptBytes = keptBytes;
     this.heapBytes = heapBytes;
   }
 
@@ -54,16 +61,22 @@ public final class HeapGuard {
   public void look() {
     Object read = runningRead.get();
     long used = usedBytes.getAsLong();
+    long kept = read == null ? 0 : keptBytes.getAsLong();
+    keptBefore = read != seen ? kept : Math.min(keptBefore, kept);
     if (read == null || read != seen) {
       seen = read;
       usedBefore = used;
       wasPaused = false;
-    } else if (used - usedBefore > (heapBytes - used) / DANGEROUS_PART) {
+    } else if (isDangerous(used, usedBefore) && isDangerous(kept, keptBefore)) {
       usedBefore = pauseDuring(read, used);
       wasPaused = true;
     } else if (!wasPaused) {
       usedBefore = Math.min(usedBefore, used); // garbage was collected
     }
+  }
+
+  private boolean isDangerous(long now, long before) {
+    return now - before > (heapBytes - now) / DANGEROUS_PART;
   }
 
   /** Returns the most that was in use. Its waiting allocates nothing. */

@@ -14,6 +14,7 @@ import dev.lockstep.protocol.view.View;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -31,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  * executing thread.
  *
  * <pre>
- * table   u8 version, i64 time of the last batch, entry*
- * entry   client, key and request (16 bytes each), i64 time, i64 age, bytes of the reply to a repetition
+ * table   u8 version, i64 time of the last batch, marks in version 3, entry*
+ * entry   client, key and request (16 bytes each), i64 time, i64 age, bytes of the reply to a
+ *         repetition, and in version 3 whether it had a deadline
  * </pre>
  */
 @NullMarked
@@ -47,43 +49,91 @@ public final class KeyTable {
   private static final long LONGEST_MICROS = TimeUnit.DAYS.toMicros(1);
 
   /** What an entry takes on the heap, besides its reply. */
-  private static final int ENTRY_BYTES = 256;
+  private static final int ENTRY_BYTES = 144;
+
+  /** What the entry of a command without a deadline counts. */
+  private static final int OLDER_ENTRY_BYTES = 256;
+
+  /** A client may hold so many times the free room in keys that have a deadline. */
+  private static final int SHARE_OF_FREE = 7;
+
+  /** Keys that could go may stay in this part of the room. */
+  private static final int SPARE_PART = 8;
 
   private static final int MOST_BYTES = 256 << 20;
   private static final int VERSION = 1;
+
+  /** With {@link SessionAges}. A first byte of 2 belongs to {@link VersionInForce}. */
+  private static final int DEADLINE_VERSION = 3;
+
   private static final byte[] EMPTY = {};
 
-  /** Comparable, because clients choose keys and could make their hash codes collide. */
-  private record Id(UUID client, UUID key) implements Comparable<Id> {
-    @Override
-    public int compareTo(Id other) {
-      return client.equals(other.client)
-          ? key.compareTo(other.key)
-          : client.compareTo(other.client);
+  /** The bytes that the entries of one client take. */
+  private static final class Share {
+    final UUID client;
+    long bytes;
+
+    Share(UUID client) {
+      this.client = client;
     }
   }
 
-  private static final class Entry {
-    final Id id;
-    final UUID request;
-    final long time;
-    final long born;
+  /**
+   * Equal by its client and key. Comparable, because clients choose keys and could make their hash
+   * codes collide.
+   */
+  private static final class Entry implements Comparable<Entry> {
+    private static final Comparator<Entry> ORDER =
+        Comparator.<Entry>comparingLong(each -> each.keyHigh)
+            .thenComparingLong(each -> each.keyLow)
+            .thenComparing(each -> each.client);
+
+    final UUID client;
+    final long keyHigh;
+    final long keyLow;
+    final long requestHigh;
+    final long requestLow;
+    long time;
+    long born;
+    boolean hasDeadline;
     byte[] repetition = EMPTY;
 
-    Entry(Id id, UUID request, long time, long born) {
-      this.id = id;
-      this.request = request;
-      this.time = time;
-      this.born = born;
+    Entry(UUID client, long keyHigh, long keyLow, long requestHigh, long requestLow) {
+      this.client = client;
+      this.keyHigh = keyHigh;
+      this.keyLow = keyLow;
+      this.requestHigh = requestHigh;
+      this.requestLow = requestLow;
     }
 
     long bytes() {
-      return (long) ENTRY_BYTES + repetition.length;
+      return (long) (hasDeadline ? ENTRY_BYTES : OLDER_ENTRY_BYTES) + repetition.length;
+    }
+
+    @Override
+    public int compareTo(Entry other) {
+      return ORDER.compare(this, other);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Entry that && compareTo(that) == 0;
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * Long.hashCode(keyHigh) + client.hashCode();
     }
   }
 
   /** What undoes a batch: the clocks before it, and its changes. */
-  private record Undo(long instance, long time, long age, List<Entry> expired, List<Entry> added) {}
+  private record Undo(
+      long instance,
+      long time,
+      long age,
+      SessionAges sessions,
+      List<Entry> expired,
+      List<Entry> added) {}
 
   /**
    * One keyed command of the current batch.
@@ -94,15 +144,20 @@ public final class KeyTable {
   record Claim(boolean isFirst, BiFunction<byte[], Boolean, byte[]> reply) {}
 
   private final DeliveryRule rule;
-  private final Map<Id, Entry> byId = new HashMap<>();
+  private final Map<Entry, Entry> byId = new HashMap<>();
   private final Deque<Entry> byAge = new ArrayDeque<>();
-  private final Map<UUID, Long> clientBytes = new HashMap<>();
+  private final Map<UUID, Share> shares = new HashMap<>();
   private final Deque<Undo> undelivered = new ArrayDeque<>();
   private long bytes;
   private long time;
 
   /** The clock by which keys age. Only its differences are replicated state. */
   private long age;
+
+  private SessionAges sessions = SessionAges.NONE;
+
+  /** Orders the current batch. */
+  private @Nullable View view;
 
   /** 0 under rules without keys. */
   private long capacity;
@@ -114,17 +169,20 @@ public final class KeyTable {
   /** Before the commands of each batch. */
   void begin(Delivery delivery) {
     View view = delivery.view();
+    this.view = view;
     capacity =
         view == null || !GroupRule.IDEMPOTENCY_KEYS.holdsIn(view)
             ? 0
             : Math.min(MOST_BYTES, view.limits().replyCacheBytes());
-    Undo undo = new Undo(delivery.instance(), time, age, new ArrayList<>(), new ArrayList<>());
+    Undo undo =
+        new Undo(delivery.instance(), time, age, sessions, new ArrayList<>(), new ArrayList<>());
     undelivered.add(undo);
     long before = time;
     time = delivery.timestampMicros();
     if (view != null && rule.keysOutlastSessions(view)) {
       age += rule.sessionTimeStep(before, time);
-      expire(entry -> outlivedSessions(age - entry.born - KEPT_MICROS, view.limits()), undo);
+      sessions = sessions.at(delivery.instance(), age);
+      expire(entry -> outlivedAttempts(entry, view.limits()) && !isSpared(entry), undo);
     } else {
       age += Math.max(0, Math.min(STEP_MICROS, time - before));
       expire(entry -> age - entry.born > KEPT_MICROS || time - entry.time > LONGEST_MICROS, undo);
@@ -132,12 +190,30 @@ public final class KeyTable {
   }
 
   /**
-   * Whether an attempt that was sent so long ago can no longer be executed. A late copy of its OPEN
-   * can renew its session until the OPEN's deadline, and the session's timeout runs from there.
+   * Whether no attempt can be executed any more. Without a deadline, a late copy of its OPEN can
+   * renew its session until the OPEN's deadline, and the session's timeout runs from there.
    */
-  private static boolean outlivedSessions(long micros, Limits limits) {
-    return micros > limits.openBoundMicros()
-        && micros - limits.openBoundMicros() > limits.sessionTimeoutMicros();
+  private boolean outlivedAttempts(Entry entry, Limits limits) {
+    long micros = age - entry.born - KEPT_MICROS;
+    return entry.hasDeadline
+        ? micros > KeyedCommand.DEADLINE_MICROS
+        : micros > limits.openBoundMicros()
+            && micros - limits.openBoundMicros() > limits.sessionTimeoutMicros();
+  }
+
+  /** A table with room to spare keeps its keys for a day, for programs that repeat late. */
+  private boolean isSpared(Entry entry) {
+    return entry.hasDeadline
+        && bytes <= capacity / SPARE_PART
+        && time - entry.time <= LONGEST_MICROS;
+  }
+
+  /** Whether the rules of a view take a keyed command for one. Earlier ones pass it on whole. */
+  public static boolean understands(View view, byte[] keyed) {
+    return (KeyedCommand.hasDeadline(keyed)
+            ? GroupRule.KEYED_DEADLINES
+            : GroupRule.IDEMPOTENCY_KEYS)
+        .holdsIn(view);
   }
 
   private void expire(Predicate<Entry> isOver, Undo undo) {
@@ -147,25 +223,46 @@ public final class KeyTable {
   }
 
   /** Null for a command without a key. The replies must be asked for in the order of the claims. */
-  @Nullable Claim claim(UUID client, byte[] command) {
-    if (capacity == 0 || !KeyedCommand.isOne(command)) {
+  @Nullable Claim claim(UUID client, long session, byte[] command) {
+    if (capacity == 0
+        || view == null
+        || !KeyedCommand.isOne(command)
+        || !understands(view, command)) {
       return null;
     }
-    ByteBuffer hashes = KeyedCommand.hashes(command);
-    Id id = new Id(client, new UUID(hashes.getLong(), hashes.getLong()));
-    UUID request = new UUID(hashes.getLong(), hashes.getLong());
-    Entry known = byId.get(id);
+    if (GroupRule.KEYED_DEADLINES.holdsIn(view)) {
+      sessions = sessions.begun(age);
+    }
+    ByteBuffer in = KeyedCommand.hashes(command);
+    Entry entry = new Entry(shared(client), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+    entry.time = time;
+    entry.born = age;
+    entry.hasDeadline = KeyedCommand.hasDeadline(command);
+    Entry known = byId.get(entry);
     if (known != null) {
-      return known.request.equals(request)
+      return known.requestHigh == entry.requestHigh && known.requestLow == entry.requestLow
           ? new Claim(false, (result, threw) -> known.repetition)
           : refusal(KeyedCommand.Status.REUSED);
-    } else if (clientBytes.getOrDefault(client, 0L) + ENTRY_BYTES > capacity - bytes) {
+    } else if (entry.hasDeadline && sessions.isTooOld(session) && rule.refusesLateAttempts()) {
+      return refusal(KeyedCommand.Status.LATE);
+    } else if (counted(entry) + entry.bytes() > capacity - bytes) {
       return refusal(KeyedCommand.Status.FULL);
     }
-    Entry entry = new Entry(id, request, time, age);
     byAge.add(remember(entry));
     undelivered.getLast().added.add(entry);
     return new Claim(true, (result, threw) -> keep(entry, result, threw));
+  }
+
+  /** One object for all entries of a client. */
+  private UUID shared(UUID client) {
+    Share share = shares.get(client);
+    return share == null ? client : share.client;
+  }
+
+  /** What the client of an entry must leave free for others. */
+  private long counted(Entry entry) {
+    Share share = shares.get(entry.client);
+    return share == null ? 0 : share.bytes / (entry.hasDeadline ? SHARE_OF_FREE : 1);
   }
 
   private static Claim refusal(KeyedCommand.Status status) {
@@ -177,10 +274,10 @@ public final class KeyTable {
    * that is free.
    */
   private byte[] keep(Entry entry, byte[] result, boolean threw) {
-    long own = clientBytes.getOrDefault(entry.id.client, 0L);
     if (threw && result.length == 0) {
       entry.repetition = KeyedCommand.Status.THREW.with(EMPTY);
-    } else if (result.length > ENTRY_BYTES && own / 2 + 2L * result.length > capacity - bytes) {
+    } else if (result.length > OLDER_ENTRY_BYTES
+        && counted(entry) / 2 + 2L * result.length > capacity - bytes) {
       entry.repetition = KeyedCommand.Status.NOT_HELD.with(EMPTY);
     } else {
       entry.repetition = KeyedCommand.Status.REPEATED.with(result);
@@ -190,21 +287,24 @@ public final class KeyTable {
   }
 
   private Entry remember(Entry entry) {
-    byId.put(entry.id, entry);
+    byId.put(entry, entry);
     charge(entry, entry.bytes());
     return entry;
   }
 
   private Entry forget(Entry entry) {
-    byId.remove(entry.id);
+    byId.remove(entry);
     charge(entry, -entry.bytes());
     return entry;
   }
 
   private void charge(Entry entry, long more) {
     bytes += more;
-    clientBytes.merge(entry.id.client, more, Long::sum);
-    clientBytes.remove(entry.id.client, 0L);
+    Share share = shares.computeIfAbsent(entry.client, Share::new);
+    share.bytes += more;
+    if (share.bytes == 0) {
+      shares.remove(entry.client);
+    }
   }
 
   /** The oldest executed batch is final. */
@@ -222,12 +322,13 @@ public final class KeyTable {
       }
       time = undo.time;
       age = undo.age;
+      sessions = undo.sessions;
     }
   }
 
   /**
-   * The table after the last delivered batch, to be encoded on any thread. An empty one has no
-   * bytes.
+   * The table after the last delivered batch, to be encoded on any thread. One that is empty and
+   * has no marks has no bytes.
    */
   Supplier<byte[]> fix() {
     List<Entry> all = new ArrayList<>();
@@ -236,16 +337,26 @@ public final class KeyTable {
     int count = all.size() - undelivered.stream().mapToInt(undo -> undo.added.size()).sum();
     long timeThen = undelivered.isEmpty() ? time : undelivered.getFirst().time;
     long ageThen = undelivered.isEmpty() ? age : undelivered.getFirst().age;
-    return () -> count == 0 ? EMPTY : encode(all.subList(0, count), timeThen, ageThen);
+    SessionAges then = undelivered.isEmpty() ? sessions : undelivered.getFirst().sessions;
+    return () ->
+        count == 0 && then.marks().isEmpty()
+            ? EMPTY
+            : encode(all.subList(0, count), timeThen, ageThen, then);
   }
 
-  private static byte[] encode(List<Entry> entries, long time, long age) {
-    Encoder out = new Encoder().u8(VERSION).i64(time);
+  private static byte[] encode(List<Entry> entries, long time, long age, SessionAges sessions) {
+    boolean hasMarks = !sessions.marks().isEmpty();
+    Encoder out = new Encoder().u8(hasMarks ? DEADLINE_VERSION : VERSION).i64(time);
+    if (hasMarks) {
+      sessions.encodeTo(out, age);
+    }
     for (Entry entry : entries) {
-      for (UUID each : List.of(entry.id.client, entry.id.key, entry.request)) {
-        out.i64(each.getMostSignificantBits()).i64(each.getLeastSignificantBits());
-      }
+      out.i64(entry.client.getMostSignificantBits()).i64(entry.client.getLeastSignificantBits());
+      out.i64(entry.keyHigh).i64(entry.keyLow).i64(entry.requestHigh).i64(entry.requestLow);
       out.i64(entry.time).i64(age - entry.born).bytes(new Bytes(entry.repetition));
+      if (hasMarks) {
+        out.flag(entry.hasDeadline);
+      }
     }
     return out.toByteArray();
   }
@@ -255,25 +366,28 @@ public final class KeyTable {
     while (!byAge.isEmpty()) {
       forget(byAge.removeLast());
     }
+    sessions = SessionAges.NONE;
     if (encoded.length == 0) {
       return;
     }
     Decoder in = new Decoder(encoded, CodecLimits.DEFAULTS);
-    if (in.u8() != VERSION) {
+    int version = in.u8();
+    if (version != VERSION && version != DEADLINE_VERSION) {
       throw in.refuse("unknown version of the idempotency keys");
     }
     time = in.i64();
+    sessions = version == VERSION ? sessions : SessionAges.decode(in, age);
     while (in.remaining() > 0) {
-      Entry entry = new Entry(new Id(uuid(in), uuid(in)), uuid(in), in.i64(), age - in.i64());
+      UUID client = shared(new UUID(in.i64(), in.i64()));
+      Entry entry = new Entry(client, in.i64(), in.i64(), in.i64(), in.i64());
+      entry.time = in.i64();
+      entry.born = age - in.i64();
       entry.repetition = in.bytes(encoded.length, "a reply").array();
-      if (byId.containsKey(entry.id)) {
+      entry.hasDeadline = version == DEADLINE_VERSION && in.flag();
+      if (byId.containsKey(entry)) {
         throw in.refuse("an idempotency key stands twice");
       }
       byAge.add(remember(entry));
     }
-  }
-
-  private static UUID uuid(Decoder in) throws DecodeException {
-    return new UUID(in.i64(), in.i64());
   }
 }

@@ -128,7 +128,8 @@ public final class ServiceExecutor {
   private final ReadQueue reads = new ReadQueue(accounts, results::add);
 
   private final TentativeBatches tentative;
-  private KeyTable keys = new KeyTable(DeliveryRule.STANDARD);
+  private DeliveryRule rule = DeliveryRule.STANDARD;
+  private KeyTable keys = new KeyTable(rule);
   public final VersionInForce inForce = new VersionInForce();
   private final MigrationUndo migrationUndo;
   private final Environment environment;
@@ -208,8 +209,9 @@ public final class ServiceExecutor {
   }
 
   /** Set it before the start. */
-  public void setKeys(KeyTable own) {
-    keys = own;
+  public void setRule(DeliveryRule own) {
+    rule = own;
+    keys = new KeyTable(own);
   }
 
   /** Set it before the start. */
@@ -236,7 +238,7 @@ public final class ServiceExecutor {
 
   /** See {@link ServiceVersions#canExecute}. Any thread, after the start. */
   public boolean canExecute(View state, View next) {
-    return versions.canExecute(state, next);
+    return versions.canExecute(state, next, rule);
   }
 
   /** The context of the read that the service is executing, or null. Any thread. */
@@ -604,6 +606,7 @@ public final class ServiceExecutor {
         service,
         replier,
         outbox,
+        rule,
         keys,
         resultBytes,
         failures,

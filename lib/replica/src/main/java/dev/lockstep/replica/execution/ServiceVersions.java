@@ -11,6 +11,7 @@ import dev.lockstep.network.wire.VersionsQuery;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.protocol.rules.DeliveryRule;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.View;
@@ -21,6 +22,7 @@ import dev.lockstep.storage.RunningCommand;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -56,6 +58,8 @@ public final class ServiceVersions {
 
   private final ServiceRange range;
   private final Consumer<String> onFatal;
+
+  private final AtomicInteger lastBarred = new AtomicInteger(-1);
 
   /** Looks in a row at which the code was too new for the group. */
   private int looksAhead;
@@ -131,12 +135,26 @@ public final class ServiceVersions {
   }
 
   /**
-   * False where the replica may get on with a later state instead: the code has dropped this
-   * version, or it lacks one whose migration may have failed. Any thread.
+   * False where the replica must get on with a later state instead: the code has dropped this
+   * version, or a migration may have had another outcome than it would have here. Any thread.
    */
-  boolean canExecute(View state, View next) {
+  boolean canExecute(View state, View next, DeliveryRule rule) {
     return state.serviceVersion() >= range.oldest()
-        && (next.serviceVersion() == state.serviceVersion() || !mayLack(next));
+        && (next.serviceVersion() == state.serviceVersion()
+            || !(mayLack(next) || (rule.bindsSwitchToCode(next) && isForOtherCode(next))));
+  }
+
+  /** No decision says whether a migration has failed, so only the code that it ran on knows. */
+  private boolean isForOtherCode(View next) {
+    boolean isOther = mayGoOn && next.codeVersion() != range.newest();
+    if (isOther && lastBarred.getAndSet(next.id()) != next.id()) {
+      LOG.warn(
+          "the switch to version {} of the service is for code whose newest version is {}, and this code has {}. The replica waits for a later state; if no member has one, run that code",
+          next.serviceVersion(),
+          next.codeVersion(),
+          range);
+    }
+    return isOther;
   }
 
   /** Whether the code lacks the version of a view, which need not have come into force. */

@@ -117,7 +117,13 @@ public final class ProtocolLoop implements CheckpointEvents {
       Runnable executed) {
     replica = core;
     replayed = executed;
-    guarded(() -> core.replay(state, decisions, nowMicros(), wallMicros()));
+    guarded(
+        () -> {
+          long delivered = core.replay(state, decisions, nowMicros(), wallMicros());
+          for (long skipped = decisions.size() - delivered; skipped > 0; skipped--) {
+            executed.run();
+          }
+        });
     guarded(its::flush);
   }
 

@@ -6,6 +6,9 @@ import dev.lockstep.storage.SystemEnvironment;
 import dev.lockstep.storage.TaskQueue;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -71,9 +74,18 @@ public final class ReplicaThreads extends SystemEnvironment {
       loops.forEach(loop -> pausable.add(new LoopQueue((EventLoop) loop)));
     }
     Runtime jvm = Runtime.getRuntime();
+    // The pools of young objects support no threshold.
+    List<MemoryPoolMXBean> old =
+        ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
+            .toList();
     HeapGuard guard =
         new HeapGuard(
-            runningRead, pausable, () -> jvm.totalMemory() - jvm.freeMemory(), jvm.maxMemory());
+            runningRead,
+            pausable,
+            () -> jvm.totalMemory() - jvm.freeMemory(),
+            () -> old.stream().mapToLong(pool -> pool.getUsage().getUsed()).sum(),
+            jvm.maxMemory());
     heap.repeat(guard::look, HeapGuard.LOOK_MILLIS);
   }
 

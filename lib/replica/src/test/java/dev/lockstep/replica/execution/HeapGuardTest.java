@@ -11,7 +11,9 @@ class HeapGuardTest {
   private final List<Boolean> stoodStill = new ArrayList<>();
   private Object read = new Object();
   private long used = 100;
-  private final HeapGuard guard = new HeapGuard(() -> read, List.of(this::run), this::used, 1000);
+  private boolean isGarbage;
+  private final HeapGuard guard =
+      new HeapGuard(() -> read, List.of(this::run), this::used, () -> isGarbage ? 100 : used, 1000);
 
   private void run(Runnable task) {
     Thread thread = new Thread(task);
@@ -48,6 +50,15 @@ class HeapGuardTest {
     for (; used < 1000; used += 200) {
       guard.look();
       read = used < 500 ? new Object() : null;
+    }
+    assertThat(paused).isEmpty();
+  }
+
+  @Test
+  void garbageIsNoReasonToPause() {
+    isGarbage = true;
+    for (; used < 1000; used += 200) {
+      guard.look();
     }
     assertThat(paused).isEmpty();
   }

@@ -12,6 +12,7 @@ import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.rules.DeliveryRule;
+import dev.lockstep.protocol.state.SessionId;
 import dev.lockstep.protocol.view.View;
 import java.util.Arrays;
 import java.util.List;
@@ -30,6 +31,10 @@ class KeyTableTest {
   private KeyTable table = new KeyTable(DeliveryRule.STANDARD);
   private View view = SECOND.withRulesVersion(3);
   private long instance;
+
+  /** Of the next calls; 0 for calls without a deadline. */
+  private long session;
+
   private long time = 1000 * MINUTE;
 
   private void begin(long later) {
@@ -39,9 +44,10 @@ class KeyTableTest {
 
   private KeyedCommand.Status call(UUID client, String key, String command, int replyBytes) {
     byte[] bytes = command.getBytes(UTF_8);
+    byte[] keyed = KeyedCommand.of(key, bytes, bytes);
     return KeyedCommand.Status.of(
         table
-            .claim(client, KeyedCommand.of(key, bytes, bytes))
+            .claim(client, session, session == 0 ? keyed : KeyedCommand.withDeadline(keyed))
             .reply()
             .apply(new byte[replyBytes], false));
   }
@@ -106,9 +112,13 @@ class KeyTableTest {
 
   @Test
   void earlierRulesPassTheBytesToTheService() {
+    byte[] keyed = KeyedCommand.of("k", new byte[0], new byte[0]);
     view = SECOND;
     begin(1);
-    assertThat(table.claim(ONE, KeyedCommand.of("k", new byte[0], new byte[0]))).isNull();
+    assertThat(table.claim(ONE, 1, keyed)).isNull();
+    view = SECOND.withRulesVersion(4);
+    begin(1);
+    assertThat(table.claim(ONE, 1, KeyedCommand.withDeadline(keyed))).isNull();
     assertThat(table.fix().get()).isEmpty();
   }
 
@@ -125,5 +135,50 @@ class KeyTableTest {
     }
     assertThat(batch(-500_000 * MINUTE, "k")).isEqualTo(KeyedCommand.Status.REPEATED);
     assertThat(batch(1, "k")).isEqualTo(KeyedCommand.Status.FIRST);
+  }
+
+  /** F111. */
+  @Test
+  void attemptIsRefusedBeforeItsKeyExpiresHoweverLongItsSessionLives() throws DecodeException {
+    view = SECOND.withRulesVersion(5);
+    session = SessionId.of(1, 0);
+    batch(1, "k");
+    batch(24 * 60 * MINUTE, "day"); // so that no key is spared
+    for (int second = 2; second <= 30 * 60; second++) {
+      table.restore(table.fix().get());
+      if (second <= 10 * 60) {
+        session = SessionId.of(instance, 0); // it may be repeated for ten minutes
+      }
+      assertThat(batch(MINUTE, "k"))
+          .isEqualTo(second <= 12 * 60 ? KeyedCommand.Status.REPEATED : KeyedCommand.Status.LATE);
+    }
+    session = SessionId.of(instance - 90, 0);
+    assertThat(batch(1, "other")).isEqualTo(KeyedCommand.Status.FIRST);
+  }
+
+  @Test
+  void keyStaysForADayUnlessItsRoomIsNeeded() {
+    view = SECOND.withRulesVersion(5);
+    for (int second = 0; second < 60 * 60; second++) {
+      session = SessionId.of(instance + 1, 0);
+      assertThat(batch(MINUTE / 60, "k") == KeyedCommand.Status.FIRST).isEqualTo(second == 0);
+    }
+    begin(1);
+    call(OTHER, "large", "pay", view.limits().replyCacheBytes() / 4);
+    table.deliver();
+    assertThat(batch(1, "k")).isEqualTo(KeyedCommand.Status.FIRST);
+  }
+
+  @Test
+  void oneClientCanUse500KeysASecond() {
+    view = SECOND.withRulesVersion(5);
+    session = SessionId.of(1, 0);
+    begin(1);
+    int taken = 0;
+    while (call(ONE, "k" + taken, "pay", 16) == KeyedCommand.Status.FIRST) {
+      taken++;
+    }
+    assertThat(taken).isGreaterThan(500 * 12 * 60);
+    assertThat(call(OTHER, "k", "pay", 16)).isEqualTo(KeyedCommand.Status.FIRST);
   }
 }

@@ -87,6 +87,9 @@ public final class ViewDifference {
     all.add("request-timeout " + ViewReport.requestTimeout(view.limits()));
     all.add("approvals needed " + view.managers().needed());
     all.add("policy " + ViewReport.policy(view.limits().policy()));
+    if (view.codeVersion() > view.serviceVersion()) {
+      all.add("switch by code of version " + view.codeVersion());
+    }
     if (view.timeCorrections() > 0) {
       all.add("corrections of the group's time " + view.timeCorrections());
     }
@@ -160,6 +163,9 @@ public final class ViewDifference {
                             : before.limits().policy().tunedUntilMicros()));
     if (after.serviceVersion() > shown.serviceVersion()) {
       shown = shown.withServiceVersion(after.serviceVersion());
+    }
+    if (after.codeVersion() > shown.codeVersion()) {
+      shown = shown.withCodeVersion(after.codeVersion());
     }
     if (after.timeCorrections() > shown.timeCorrections()) {
       shown = shown.withCorrectedTime();

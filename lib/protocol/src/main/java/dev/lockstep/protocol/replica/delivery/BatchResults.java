@@ -33,6 +33,9 @@ public final class BatchResults {
     long cost;
   }
 
+  /** In place of a session: local results must not decide what becomes of the others. */
+  private static final long LOCAL = -1;
+
   private final Delivery delivery;
   private final int cacheBytes;
   private final List<ServiceResult> results;
@@ -82,7 +85,7 @@ public final class BatchResults {
     ServiceResult result = results.get(index);
     if (result.bytes().length() > cacheBytes) {
       drop(index);
-    } else if (cost(result) > cacheBytes) {
+    } else if (cost(result) > cacheBytes && !result.isLocal()) {
       if (unholdable >= 0) {
         drop(unholdable);
       }
@@ -90,7 +93,9 @@ public final class BatchResults {
     } else {
       long session = delivery.commands().get(index).session();
       Rivals its =
-          rivals.computeIfAbsent(apart.contains(session) ? session : 0, any -> new Rivals());
+          rivals.computeIfAbsent(
+              result.isLocal() ? LOCAL : apart.contains(session) ? session : 0,
+              any -> new Rivals());
       its.indexes.add(index);
       its.cost += cost(result);
       while (its.cost > cacheBytes) {

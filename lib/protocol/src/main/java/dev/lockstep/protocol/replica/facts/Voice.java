@@ -323,8 +323,8 @@ public final class Voice {
    * Its votes up to a decided instance are gone, and count until it has delivered that (RULES 50).
    */
   public void onDroppedVotes(long instance) {
-    readsFrom = instance;
-    silentUntil = instance;
+    readsFrom = Math.max(readsFrom, instance);
+    silentUntil = Math.max(silentUntil, instance);
   }
 
   /** Reads wait until it is known what was delivered before a restart, or need not any more. */
