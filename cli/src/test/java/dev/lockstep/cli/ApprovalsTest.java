@@ -234,10 +234,10 @@ class ApprovalsTest {
       group.ok("kv @g put a 1");
     }
     group.ok("down @g");
-    group.ok("backup @g/replica-1 @b");
+    group.ok("backup @g/replica-1 @b --no-require-recent");
     Files.move(group.path("g/replica-0"), group.path("lost"));
     Files.move(group.path("g/replica-1/data"), group.path("lost-data"));
-    group.ok("restore @b @g --replace 0 --forget-later-decisions");
+    group.ok("restore @b @g --replace 0 --forget-later-decisions --accept-unvouched");
     group.ok("up @g --service kv");
     assertThat(Owner.keysOf(ClusterDirectory.open(group.path("g")).view())).containsOnlyKeys(1, 2);
 

@@ -34,14 +34,14 @@ class BackupAccidentsTest extends KvGroupTest {
     group.ok("down @g");
     group.delete("g/replica-" + first, "g/replica-0");
     LostDecision.ofLastCall(group, 1, 0);
-    assertThat(group.run("backup @g/replica-1 @b").err()).contains("may lack acknowledged writes");
-    String restore = "--set-aside --replace 0," + first;
+    assertThat(group.run("backup @g/replica-1 @b --no-require-recent").err())
+        .contains("may lack acknowledged writes");
+    String restore = "--accept-unvouched --set-aside --replace 0," + first;
     if (Files.exists(group.path("g/replica-2"))) {
-      assertThat(group.json("log verify @b").path("vouched").asBoolean()).isFalse();
-      assertThat(group.ok(RESTORE + restore + " --dry-run"))
-          .contains("made them up", "were a quorum");
+      assertThat(group.refused(RESTORE + restore)).contains("may be made up", "--trust", "--until");
+      assertThat(group.ok(RESTORE + restore + " --trust 1 --dry-run")).contains("were a quorum");
       LostDecision.ofLastCall(group, 2, 0);
-      group.ok("backup @g/replica-2 @other");
+      group.ok("backup @g/replica-2 @other --no-require-recent");
       assertThat(group.refused(RESTORE + "--survivors @b")).contains("same replica");
       restore += " --survivors @other";
       String advice = group.ok(RESTORE + restore + " --dry-run");
@@ -51,7 +51,7 @@ class BackupAccidentsTest extends KvGroupTest {
     }
 
     String said = group.ok(RESTORE + restore);
-    assertThat(said).contains("have voted up to").doesNotContain("made them up");
+    assertThat(said).contains("have voted up to");
     assertThat(said.contains("were a quorum")).isEqualTo(options.contains("crash"));
     for (Path replica : ClusterDirectory.open(group.path("g")).replicas()) {
       if (!hasLeader && replica.endsWith("replica-" + (first + 1))) {
@@ -79,7 +79,7 @@ class BackupAccidentsTest extends KvGroupTest {
       group.ok("up @g");
       write(2, 10);
       group.ok("down @g");
-      group.ok("backup " + backup);
+      group.ok("backup --no-require-recent " + backup);
       for (int id = 0; id < 3; id++) {
         group.delete("g/replica-" + id + "/data");
         copy("old-" + id, "g/replica-" + id + "/data");
@@ -104,7 +104,7 @@ class BackupAccidentsTest extends KvGroupTest {
     start("", 20);
     write(25, 10);
     Instant before = Instant.now().minusSeconds(60);
-    JsonNode monday = group.json("backup @g/replica-3 @monday --require-recent");
+    JsonNode monday = group.json("backup @g/replica-3 @monday");
     assertThat(monday.path("recent").asBoolean() && monday.path("vouched").asBoolean()).isTrue();
     assertThat(monday.path("behind").asLong(-1)).isZero();
     assertThat(Instant.parse(monday.path("stateTime").asText())).isAfter(before);
@@ -113,7 +113,7 @@ class BackupAccidentsTest extends KvGroupTest {
     group.ok("down @g --replica 3");
     write(10, 10);
 
-    JsonNode tuesday = group.json("backup @g/replica-3 @b");
+    JsonNode tuesday = group.json("backup @g/replica-3 @b --no-require-recent");
 
     assertThat(tuesday.path("behind").asLong()).isGreaterThanOrEqualTo(10);
     for (JsonNode said : List.of(tuesday, group.json("log verify @b"))) {
@@ -121,15 +121,22 @@ class BackupAccidentsTest extends KvGroupTest {
       assertThat(said.required("vouched").asBoolean()).isFalse();
     }
     assertThat(LastBackup.read(group.path("g/replica-3/data"))).contains(noted);
-    assertThat(group.refused("backup @g/replica-3 @none --require-recent")).contains("group is at");
+    assertThat(group.refused("backup @g/replica-3 @none")).contains("group is at");
     assertThat(group.path("none")).doesNotExist();
     Files.createDirectories(group.path("g/replica-0/data/last-backup/in-the-way"));
     assertThat(group.run("backup @g/replica-0 @unnoted"))
         .satisfies(done -> assertThat(done.code()).isZero())
         .satisfies(done -> assertThat(done.err()).contains("cannot be written"));
     group.ok("down @g");
-    assertThat(group.json("backup @g/replica-0 @stopped").required("behind").isNull()).isTrue();
-    assertThat(group.ok("restore @b @g --dry-run --set-aside")).contains("not known to be recent");
+    assertThat(group.refused("backup @g/replica-0 @stopped")).contains("--no-require-recent");
+    assertThat(
+            group
+                .json("backup @g/replica-0 @stopped --no-require-recent")
+                .required("behind")
+                .isNull())
+        .isTrue();
+    assertThat(group.run("restore @b @g --dry-run --set-aside").out())
+        .contains("not known to be recent");
   }
 
   @Test
@@ -147,6 +154,8 @@ class BackupAccidentsTest extends KvGroupTest {
     loseData(0, 1, 2, 3);
 
     assertThat(group.run("restore @b @g").out()).contains("it takes 2 members of view");
+    assertThat(group.run("restore @b @g --forget-later-decisions").err())
+        .contains("nothing was restored", "--accept-unvouched");
     assertThat(group.run("restore @early @g").out())
         .contains("ends in view 0", "has other members");
     assertThat(group.run("restore @new @g").out()).doesNotContain("WARNING");

@@ -159,12 +159,16 @@ class CarriedRequestsTest extends GroupTest {
     group.ok("down @g");
     for (int id : survivors) {
       LostDecision.ofLastCall(group, id, bytes);
-      group.ok("backup @g/replica-" + id + " @b" + id);
+      group.ok("backup @g/replica-" + id + " @b" + id + " --no-require-recent");
     }
   }
 
   private void restoreSurvivors(String backups) {
-    assertThat(group.ok("restore " + backups + " @g --set-aside --forget-later-decisions"))
+    assertThat(
+            group.ok(
+                "restore "
+                    + backups
+                    + " @g --set-aside --accept-unvouched --forget-later-decisions"))
         .contains("have voted up to");
     group.ok("up @g --timeout 180");
   }

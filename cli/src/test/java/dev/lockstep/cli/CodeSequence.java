@@ -227,12 +227,12 @@ final class CodeSequence implements AutoCloseable {
         group.json("status @g").findValues("lastDelivered").stream().map(JsonNode::asLong).toList();
     ok("down @g");
     ok(
-        "backup @g/replica-%d @backup-%d"
+        "backup @g/replica-%d @backup-%d --no-require-recent"
             .formatted(delivered.indexOf(Collections.max(delivered)), ++restores));
     for (int id = 0; id < size; id++) {
       group.delete("g/replica-" + id + "/data");
     }
-    ok("restore @backup-" + restores + " @g --forget-later-decisions");
+    ok("restore @backup-" + restores + " @g --forget-later-decisions --accept-unvouched");
   }
 
   private <T> T pick(List<T> choices) {

@@ -101,13 +101,18 @@ class DivergenceTest extends GroupTest {
     assertThat(group.refused("backup @g/replica-1 @nightly"))
         .contains("since instance " + instance, "another replica");
     group.ok("down @g --replica 1");
-    assertThat(group.refused("backup @g/replica-1 @nightly")).contains("another replica");
+    assertThat(group.refused("backup @g/replica-1 @nightly --no-require-recent"))
+        .contains("another replica");
     JsonNode kept = group.json("log verify @nightly");
     assertThat(kept.path("lastDecision").asLong()).isEqualTo(sound);
     assertThat(kept.path("divergedAt").asLong(-1)).isZero();
 
     for (int run = 0; run < 2; run++) {
-      assertThat(group.json("backup @g/replica-1 @own").path("divergedAt").asLong())
+      assertThat(
+              group
+                  .json("backup @g/replica-1 @own --no-require-recent")
+                  .path("divergedAt")
+                  .asLong())
           .isEqualTo(instance);
     }
     assertThat(group.json("log verify @own").path("divergedAt").asLong()).isEqualTo(instance);
@@ -209,9 +214,15 @@ class DivergenceTest extends GroupTest {
     }
     assertThat(group.ok("status @g")).contains("3 of 3", "its replies at instance");
 
-    assertThat(group.json("backup @g/replica-0 @running").path("divergedAt").asLong()).isPositive();
+    assertThat(group.json("backup @g/replica-0 @running --no-vouchers").path("divergedAt").asLong())
+        .isPositive();
     group.ok("down @g --replica 0");
-    assertThat(group.json("backup @g/replica-0 @stopped").path("divergedAt").asLong()).isPositive();
+    assertThat(
+            group
+                .json("backup @g/replica-0 @stopped --no-require-recent")
+                .path("divergedAt")
+                .asLong())
+        .isPositive();
   }
 
   @ParameterizedTest
@@ -229,9 +240,11 @@ class DivergenceTest extends GroupTest {
         "v2",
         Shop.ANY_STEP + STAMP.replace("System.nanoTime()", "context.timestampMicros()"));
     group.ok("down @g");
-    assertThat(group.run("backup @g/replica-0 @b").err()).contains("differs from others");
+    assertThat(group.run("backup @g/replica-0 @b --no-require-recent").err())
+        .contains("differs from others");
     loseData(0, 1, 2, 3);
-    assertThat(group.ok("restore @b @g --forget-later-decisions")).contains("differed from others");
+    assertThat(group.ok("restore @b @g --forget-later-decisions --accept-unvouched"))
+        .contains("differed from others");
     String refusal = group.refused("up @g --classpath @v2");
     group.ok("up @g --classpath @v2" + ChangedResultsTest.acceptance(refusal));
     Thread.sleep(2000); // four rounds of the comparison
@@ -250,9 +263,9 @@ class DivergenceTest extends GroupTest {
       awaitDiverged(0, 1, 2, 3);
     }
     long instance = status(0).path("divergedAt").asLong();
-    group.ok("backup @g/replica-0 @b");
+    group.ok("backup @g/replica-0 @b --no-require-recent");
     loseData(0, 1, 2, 3);
-    group.ok("restore @b @g --forget-later-decisions --until " + (instance - 1));
+    group.ok("restore @b @g --forget-later-decisions --accept-unvouched --until " + (instance - 1));
     Shop.build(group, "v2", Shop.ANY_STEP);
     group.ok("up @g --classpath @v2");
     assertThat(Shop.highest(group)).isEqualTo(105);

@@ -59,7 +59,7 @@ class OneSourceTest {
     group.ok("up @g --service kv");
     group.ok("kv @g put a 1");
     group.ok("down @g");
-    group.ok("backup @g/replica-0 @b");
+    group.ok("backup @g/replica-0 @b --no-require-recent");
     assertThat(group.refused("restore @b @g --replace 0=a:7000 --forget-later-decisions"))
         .contains("'a:7000'");
     assertThat(group.path("g/replica-1")).doesNotExist();

@@ -177,13 +177,14 @@ class ReleaseApplicationsTest extends GroupTest {
   }
 
   private void kv() throws IOException {
-    var revoked = ClusterDirectory.open(group.path("kv")).view().revoked();
+    var revoked = ClusterDirectory.open(group.path("kv")).view().revokedIdentities();
     assertThat(revoked).isNotEmpty();
     up("kv", 0, 1, 2, 3);
     assertKeysAndPut("kv", numbered("key", 40));
     restoreBackup("kv", 4);
     assertKeysAndPut("kv", numbered("key", 30));
-    assertThat(ClusterDirectory.open(group.path("kv")).view().revoked()).isEqualTo(revoked);
+    assertThat(ClusterDirectory.open(group.path("kv")).view().revokedIdentities())
+        .isEqualTo(revoked);
   }
 
   private void builtInCode() throws IOException {
@@ -491,7 +492,7 @@ class ReleaseApplicationsTest extends GroupTest {
     for (int id = 0; id < replicas; id++) {
       group.delete("%s/replica-%d/data".formatted(folder, id));
     }
-    group.ok("restore @backup @" + folder + " --forget-later-decisions");
+    group.ok("restore @backup @" + folder + " --accept-unvouched --forget-later-decisions");
     group.ok("up @" + folder + " --timeout 150");
   }
 

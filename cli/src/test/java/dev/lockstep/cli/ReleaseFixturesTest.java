@@ -73,7 +73,7 @@ class ReleaseFixturesTest {
     group.ok("log @kv/replica-2 verify");
 
     moveDataAway(0, 1, 2, 3);
-    group.ok("restore @backup @kv --forget-later-decisions");
+    group.ok("restore @backup @kv --forget-later-decisions --accept-unvouched");
     group.ok("up @kv --service kv --timeout 150");
     assertKeys(30);
     if (release.equals("1e4b0723")) {

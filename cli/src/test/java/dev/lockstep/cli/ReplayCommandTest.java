@@ -71,7 +71,7 @@ class ReplayCommandTest extends GroupTest {
     group.ok("roll @g --service kv --change-service");
     group.ok("kv @g put a 1");
     group.ok("down @g");
-    group.ok("backup @g/replica-0 @b");
+    group.ok("backup @g/replica-0 @b --no-require-recent");
     group.ok("replay @b");
     assertRefused("replay @b --service echo");
     assertThat(group.refused("replay @b --service no.Such")).contains("no.Such");

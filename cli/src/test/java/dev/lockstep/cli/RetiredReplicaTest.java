@@ -51,7 +51,7 @@ class RetiredReplicaTest {
     assertThat(group.ok("up @other")).contains("replica 1: has left the group");
     assertThat(group.ok("down @other")).contains("replica 1: ");
     group.ok("log @other/replica-1 verify");
-    group.ok("backup @other/replica-1 @backup");
+    group.ok("backup @other/replica-1 @backup --no-require-recent");
 
     // As after a crash between the two steps, or with a key that was copied back.
     Files.write(key, secret);

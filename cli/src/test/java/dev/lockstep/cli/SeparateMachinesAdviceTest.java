@@ -62,7 +62,7 @@ class SeparateMachinesAdviceTest extends GroupTest {
     startOne("");
     group.ok("kv put @g a 1");
     group.ok("down @g");
-    group.ok("backup @g/replica-0 @b");
+    group.ok("backup @g/replica-0 @b --no-require-recent");
     group.delete("g/replica-0");
 
     String said = group.ok("restore @b @g --replace 0 --forget-later-decisions");
@@ -95,7 +95,7 @@ class SeparateMachinesAdviceTest extends GroupTest {
     group.ok("up @g --service kv");
     group.ok("kv put @g a 1");
     group.ok("down @g");
-    group.ok("backup @g/replica-0 @b");
+    group.ok("backup @g/replica-0 @b --no-require-recent");
     group.delete("g/replica-0/data");
     group.ok("restore @b @g --forget-later-decisions");
 

@@ -125,7 +125,7 @@ class StuckServiceTest extends GroupTest {
     assertThat(group.ok("log @g/replica-0 show --commands --from " + instance))
         .containsPattern("position 0, client \\S+, 3 bytes: 666");
     assertThat(group.refused("replay @g")).contains("stuck", "instance " + instance);
-    group.ok("backup @g/replica-0 @b");
+    group.ok("backup @g/replica-0 @b --no-require-recent");
     loseData(0);
     assertThat(group.refused("restore @b @g --until 0")).contains("instances 1 to");
     assertThat(group.refused("restore @b @g --until 999")).contains("instances 1 to");

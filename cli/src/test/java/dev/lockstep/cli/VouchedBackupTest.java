@@ -30,7 +30,7 @@ class VouchedBackupTest extends KvGroupTest {
     write(30, 10);
     group.ok("down @g --replica 3");
     forgeKey("g/replica-3/data");
-    assertThat(group.run("backup @g/replica-3 @forged").err())
+    assertThat(group.run("backup @g/replica-3 @forged --no-require-recent").err())
         .contains("nobody vouches", "not running");
     group.ok("backup @g/replica-1 @one --no-vouchers");
     group.ok("backup @g/replica-2 @two --no-vouchers");
@@ -88,9 +88,9 @@ class VouchedBackupTest extends KvGroupTest {
       }
       String change =
           changeByte(group.path(inBackup ? "b" + i : "g/replica-0/data"), i % 4 < 2, random);
-      if (inBackup || succeeds("backup @g/replica-0 @b" + i, change)) {
+      if (inBackup || succeeds("backup --no-require-recent @g/replica-0 @b" + i, change)) {
         group.delete("g/replica-0/data");
-        if (succeeds("restore @b" + i + " @g --forget-later-decisions", change)
+        if (succeeds("restore @b" + i + " @g --forget-later-decisions --accept-unvouched", change)
             && succeeds("up @g", change)) {
           assertThatCode(this::assertAllIsThere).as(change).doesNotThrowAnyException();
           restored++;

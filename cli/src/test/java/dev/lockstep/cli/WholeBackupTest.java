@@ -22,7 +22,8 @@ class WholeBackupTest extends GroupTest {
     Shop.start(group, Shop.ANY_STEP);
     Shop.bid(group, 1234567, 2);
     group.ok("down @g");
-    long last = group.json("backup @g/replica-0 @whole").path("lastDecision").asLong();
+    long last =
+        group.json("backup @g/replica-0 @whole --no-require-recent").path("lastDecision").asLong();
     Path segment = group.path("g/replica-0/data/log-0000000001.seg");
     String content = new String(Files.readAllBytes(segment), StandardCharsets.ISO_8859_1);
     int end = content.length();
@@ -31,7 +32,7 @@ class WholeBackupTest extends GroupTest {
     }
     for (int at : new Random(1).ints(12, 0, end).toArray()) {
       flip(segment, at);
-      Commands.Output done = group.run("backup @g/replica-0 @b" + at);
+      Commands.Output done = group.run("backup --no-require-recent @g/replica-0 @b" + at);
       assertThat(done.code() == 0 ? done.out() : done.err())
           .containsAnyOf("the state after instance " + last + " ", "log-0000000001.seg");
       flip(segment, at);
@@ -42,7 +43,8 @@ class WholeBackupTest extends GroupTest {
         .contains("log-0000000001.seg", "another replica", "--allow-incomplete");
     assertThat(group.path("")).isDirectoryNotContaining("glob:**/b{,.*}");
     assertThat(group.refused("replay @g")).contains("log-0000000001.seg");
-    assertThat(group.run("backup @g/replica-0 @b --allow-incomplete").err()).contains("WARNING");
+    assertThat(group.run("backup @g/replica-0 @b --allow-incomplete --no-require-recent").err())
+        .contains("WARNING");
     loseData(0);
     restore("@b", "");
     assertThat(Shop.highest(group)).isEqualTo(105);

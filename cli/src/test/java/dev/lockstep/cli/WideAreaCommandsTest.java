@@ -139,11 +139,11 @@ class WideAreaCommandsTest {
     group.ok("roll @g");
     group.ok("kv @g put b two");
     group.ok("down @g");
-    group.ok("backup @g/replica-1 @saved");
+    group.ok("backup @g/replica-1 @saved --no-require-recent");
     for (int id = 1; id <= 5; id++) {
       Files.move(group.path("g/replica-" + id + "/data"), group.path("old-" + id));
     }
-    group.ok("restore @saved @g --forget-later-decisions");
+    group.ok("restore @saved @g --forget-later-decisions --accept-unvouched");
     group.ok("up @g");
 
     assertThat(group.ok("kv @g get a")).contains("one");

@@ -391,7 +391,11 @@ final class YearsSequence implements AutoCloseable {
 
   private void restoreOn(List<Integer> machines, Saved saved, String options) throws Exception {
     String first = owners.home(machines.get(0));
-    String restore = "restore @" + saved.name + " @%s --forget-later-decisions";
+    String restore =
+        "restore @"
+            + saved.name
+            + " @%s --forget-later-decisions"
+            + (saved.name.equals("older") ? " --accept-unvouched" : "");
     String begin = restore.formatted(first) + options;
     Commands.Output done = owners.run(begin);
     for (int remedies = 0; done.code() != 0; remedies++) {

@@ -1,5 +1,6 @@
 package dev.lockstep.storage;
 
+import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
@@ -15,14 +16,19 @@ import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The values that a restored group orders first: those for which the survivors of a lost quorum had
@@ -31,112 +37,172 @@ import org.jspecify.annotations.NullMarked;
  * which binds every leader.
  *
  * @param values for the instances after the backup's, without a gap
+ * @param obstacle why the votes that follow these cannot be carried; null if none follow
  */
 @NullMarked
-public record CarriedValues(List<Value> values) {
-  public static final CarriedValues NONE = new CarriedValues(List.of());
+public record CarriedValues(List<Value> values, @Nullable Obstacle obstacle) {
+  public static final CarriedValues NONE = new CarriedValues(List.of(), null);
+
+  /** A batch with its requests. */
+  public record Value(Batch batch, List<Request> bodies) {}
 
   /**
-   * @param isProven whether a correct replica has voted for it, or it holds no request
+   * A value that may have been acknowledged. Later ones would run on another state without it.
+   *
+   * @param holders the replicas that have voted for it
+   * @param isWhole whether it lacks only enough of them, and not its requests
    */
-  public record Value(Batch batch, List<Request> bodies, boolean isProven) {}
+  public record Obstacle(long instance, List<Integer> holders, boolean isWhole) {}
 
-  /** What the survivors say of one value. A lock ranks above a vote of its regency. */
+  /** Whose word makes a value genuine. */
+  public interface Witnesses {
+    /** Whether the operator takes this replica's word alone. */
+    boolean isTrusted(int replica);
+
+    /** Whether a request of an instance has the signature of its client. */
+    boolean isSigned(Request request, long instance);
+
+    /** How many others must have voted for a value. */
+    default int needed(View view) {
+      return QuorumRule.STANDARD.oneCorrect(view);
+    }
+  }
+
+  /** What the survivors say of one value. */
   private static final class Candidate {
-    private final Record.Wrote wrote;
-    private final Set<Integer> holders = new HashSet<>();
-    private long regency = -1;
-    private boolean isLocked;
+    /** The highest vote of each replica. A lock ranks above a WRITE of its regency. */
+    private final Map<Integer, Long> ranks = new TreeMap<>();
 
-    Candidate(Record.Wrote wrote) {
-      this.wrote = wrote;
+    private final List<Record.Wrote> copies = new ArrayList<>();
+
+    void count(int replica, long regency, boolean isLock) {
+      ranks.merge(replica, 2 * Math.min(regency, Long.MAX_VALUE / 2) + (isLock ? 1 : 0), Math::max);
     }
 
-    void count(int survivor, Record vote) {
-      if (vote instanceof Record.Wrote other && other.batch().equals(wrote.batch())) {
-        count(survivor, other.regency(), false);
-      } else if (vote instanceof Record.Locked lock
-          && lock.digest().equals(wrote.batch().digest())) {
-        count(survivor, lock.regency(), true);
-      }
+    long claimedRank() {
+      return Collections.max(ranks.values());
     }
 
-    private void count(int survivor, long in, boolean isLock) {
-      holders.add(survivor);
-      if (in >= regency) {
-        isLocked = isLock || (in == regency && isLocked);
-        regency = in;
-      }
+    /** What so many replicas have reached, or -1. */
+    long rankOf(int replicas) {
+      return ranks.values().stream()
+          .sorted(Comparator.reverseOrder())
+          .skip(replicas - 1L)
+          .findFirst()
+          .orElse(-1L);
+    }
+
+    long rankOfTrusted(Witnesses witnesses) {
+      return ranks.entrySet().stream()
+          .filter(each -> witnesses.isTrusted(each.getKey()))
+          .mapToLong(Map.Entry::getValue)
+          .max()
+          .orElse(-1);
+    }
+
+    boolean isEmpty() {
+      return !copies.isEmpty() && copies.get(0).batch().references().isEmpty();
     }
   }
 
   /**
    * Chooses the value of the highest regency for each instance. Once a value is decided, correct
    * replicas vote for no other in a later regency. One that was never decided does no harm, because
-   * its clients were not told that it failed.
+   * its clients were not told that it failed. Votes carry no proof, so a correct replica must stand
+   * for both the value and its rank (F109).
    *
    * @param state the copy that is restored
    * @param after its last instance
    * @param others copies of other replicas of that generation, one of each, which reach no further
    * @param views those that {@code state} proves
    */
-  public static CarriedValues choose(Path state, long after, List<Path> others, ProvenViews views)
+  public static CarriedValues choose(
+      Path state, long after, List<Path> others, ProvenViews views, Witnesses witnesses)
       throws IOException {
-    List<List<Record>> votes = new ArrayList<>();
-    votes.add(UndecidedVotes.read(state, views.first().codecLimits()));
-    for (Path other : others) {
-      votes.add(UndecidedVotes.read(other, views.first().codecLimits()));
+    Map<Long, Map<Digest, Candidate>> votes = new TreeMap<>();
+    for (Path copy : Stream.concat(Stream.of(state), others.stream()).toList()) {
+      read(copy, views.first().codecLimits(), votes);
     }
-    if (votes.stream().allMatch(List::isEmpty)) {
+    votes.keySet().removeIf(instance -> instance <= after);
+    votes
+        .values()
+        .removeIf(candidates -> candidates.values().stream().allMatch(Candidate::isEmpty));
+    if (votes.isEmpty()) {
       return NONE;
     }
     int window = views.first().window();
     TreeMap<Long, Digest> headers = lastHeaders(state, views);
-    List<Value> values = new ArrayList<>();
-    for (long instance = after + 1; instance <= after + window; instance++) {
+    TreeMap<Long, Value> chosen = new TreeMap<>();
+    Obstacle obstacle = null;
+    for (Map.Entry<Long, Map<Digest, Candidate>> each : votes.entrySet()) {
+      long instance = each.getKey();
       View view = views.at(instance);
+      List<Candidate> ranked = ranked(each.getValue());
+      Candidate best = ranked.get(0);
+      long least = ranked.size() > 1 ? ranked.get(1).claimedRank() : 0;
+      boolean isProven = best.rankOf(witnesses.needed(view)) >= least;
       Digest ancestor = headers.getOrDefault(instance - window, Digest.ZERO);
-      int needed = QuorumRule.STANDARD.oneCorrect(view);
-      values.add(
-          best(votes, view, instance, ancestor)
-              .filter(best -> !best.wrote.batch().references().isEmpty())
-              .map(
-                  best ->
-                      new Value(
-                          best.wrote.batch(), best.wrote.bodies(), best.holders.size() >= needed))
-              .orElse(new Value(Batch.noop(view.id(), instance, ancestor), List.of(), true)));
-    }
-    while (!values.isEmpty() && values.get(values.size() - 1).bodies.isEmpty()) {
-      values.remove(values.size() - 1);
-    }
-    return new CarriedValues(List.copyOf(values));
-  }
-
-  private static Optional<Candidate> best(
-      List<List<Record>> votes, View view, long instance, Digest ancestor) {
-    List<Candidate> candidates =
-        votes.stream()
-            .flatMap(List::stream)
-            .filter(Record.Wrote.class::isInstance)
-            .map(Record.Wrote.class::cast)
-            .filter(each -> ValidityRule.STANDARD.isStatic(each.batch(), view, instance, ancestor))
-            .filter(CarriedValues::hasItsBodies)
-            .map(Candidate::new)
-            .toList();
-    for (Candidate candidate : candidates) {
-      for (int survivor = 0; survivor < votes.size(); survivor++) {
-        for (Record vote : votes.get(survivor)) {
-          candidate.count(survivor, vote);
-        }
+      Optional<Record.Wrote> whole =
+          best.copies.stream()
+              .filter(copy -> instance <= after + window && hasItsBodies(copy))
+              .filter(
+                  copy -> ValidityRule.STANDARD.isStatic(copy.batch(), view, instance, ancestor))
+              .filter(copy -> isProven || isSigned(copy, view, witnesses))
+              .findFirst();
+      if (whole.isEmpty() || !(isProven || best.rankOfTrusted(witnesses) >= least)) {
+        obstacle = new Obstacle(instance, List.copyOf(best.ranks.keySet()), whole.isPresent());
+        break;
+      } else if (!best.isEmpty()) {
+        chosen.put(instance, new Value(whole.get().batch(), whole.get().bodies()));
       }
     }
-    // The digest comes last, so that the order of the survivors does not matter.
-    return candidates.stream()
-        .max(
-            Comparator.<Candidate>comparingLong(each -> each.regency)
-                .thenComparing(each -> each.isLocked)
-                .thenComparingInt(each -> each.holders.size())
-                .thenComparingLong(each -> each.wrote.batch().digest().a()));
+    List<Value> values = new ArrayList<>();
+    for (long instance = after + 1; !chosen.isEmpty() && instance <= chosen.lastKey(); instance++) {
+      Batch noop =
+          Batch.noop(
+              views.at(instance).id(),
+              instance,
+              headers.getOrDefault(instance - window, Digest.ZERO));
+      values.add(chosen.getOrDefault(instance, new Value(noop, List.of())));
+    }
+    return new CarriedValues(List.copyOf(values), obstacle);
+  }
+
+  private static void read(Path copy, CodecLimits limits, Map<Long, Map<Digest, Candidate>> votes)
+      throws IOException {
+    int replica = new LogReader(copy, limits).header().replica();
+    BiFunction<Long, Digest, Candidate> candidates =
+        (instance, digest) ->
+            votes
+                .computeIfAbsent(instance, any -> new HashMap<>())
+                .computeIfAbsent(digest, any -> new Candidate());
+    for (Record vote : UndecidedVotes.read(copy, limits)) {
+      if (vote instanceof Record.Wrote wrote) {
+        Candidate candidate = candidates.apply(wrote.instance(), wrote.batch().digest());
+        candidate.count(replica, wrote.regency(), false);
+        candidate.copies.add(wrote);
+      } else if (vote instanceof Record.Locked lock) {
+        candidates.apply(lock.instance(), lock.digest()).count(replica, lock.regency(), true);
+      }
+    }
+  }
+
+  /** The best first. The digest comes last, so that the order of the survivors does not matter. */
+  private static List<Candidate> ranked(Map<Digest, Candidate> candidates) {
+    return candidates.entrySet().stream()
+        .sorted(
+            Comparator.<Map.Entry<Digest, Candidate>>comparingLong(
+                    each -> each.getValue().claimedRank())
+                .thenComparingInt(each -> each.getValue().ranks.size())
+                .thenComparingLong(each -> each.getKey().a())
+                .reversed())
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
+  private static boolean isSigned(Record.Wrote wrote, View view, Witnesses witnesses) {
+    return !view.requestsAreSigned()
+        || wrote.bodies().stream().allMatch(body -> witnesses.isSigned(body, wrote.instance()));
   }
 
   private static boolean hasItsBodies(Record.Wrote wrote) {
@@ -184,12 +250,11 @@ public record CarriedValues(List<Value> values) {
     return headers;
   }
 
-  /** The instances whose requests a faulty replica may have made up. */
-  public List<Long> unproven() {
-    return values.stream()
-        .filter(each -> !each.isProven)
-        .map(each -> each.batch.instance())
-        .toList();
+  /** Without the instances after this one. */
+  public CarriedValues until(long last) {
+    return new CarriedValues(
+        values.stream().filter(each -> each.batch.instance() <= last).toList(),
+        obstacle == null || obstacle.instance > last ? null : obstacle);
   }
 
   /** Equal on all machines that have chosen the same. */

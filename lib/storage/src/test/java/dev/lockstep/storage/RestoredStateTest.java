@@ -56,6 +56,7 @@ class RestoredStateTest {
   private final HeaderChain chain = new HeaderChain();
   private final List<Record> decisions = new ArrayList<>();
   private View view = view(View.Mode.BYZANTINE);
+  private boolean isTrusting = true;
   private int folders;
 
   private static View view(View.Mode mode) {
@@ -107,13 +108,31 @@ class RestoredStateTest {
   private Path survivor(Record... votes) throws IOException {
     List<Record> records = new ArrayList<>(decisions);
     records.addAll(List.of(votes));
-    Path copy = folder.resolve("copy-" + folders++);
-    new StateCopy(log(records), CLUSTER, views(Domains.only(CLUSTER))).keepingVotes().to(copy, 2);
+    int replica = folders++;
+    Path copy = folder.resolve("copy-" + replica);
+    new StateCopy(log(records), CLUSTER, views(Domains.only(CLUSTER)))
+        .keepingVotes()
+        .to(copy, replica);
     return copy;
   }
 
   private CarriedValues choose(Path state, Path... others) throws IOException {
-    return CarriedValues.choose(state, LAST, List.of(others), views(Domains.only(CLUSTER)));
+    return CarriedValues.choose(
+        state,
+        LAST,
+        List.of(others),
+        views(Domains.only(CLUSTER)),
+        new CarriedValues.Witnesses() {
+          @Override
+          public boolean isTrusted(int replica) {
+            return isTrusting;
+          }
+
+          @Override
+          public boolean isSigned(Request request, long instance) {
+            return false;
+          }
+        });
   }
 
   @Test
@@ -126,7 +145,7 @@ class RestoredStateTest {
     Path withLock = survivor(lock(decided, 3));
 
     assertThat(choose(behind, deceived, deceived, withBody, withLock).values())
-        .containsExactly(new CarriedValues.Value(decided.batch(), decided.bodies(), true));
+        .containsExactly(new CarriedValues.Value(decided.batch(), decided.bodies()));
     assertThat(choose(withBody, behind).values().get(0).batch()).isEqualTo(decided.batch());
   }
 
@@ -154,20 +173,38 @@ class RestoredStateTest {
   @Test
   void oneSurvivorProvesAValueOnlyInCrashMode() throws IOException {
     Path state = survivor(wrote(6, 2, 10));
-    assertThat(choose(state).unproven()).containsExactly(6L);
+    isTrusting = false;
+    assertThat(choose(state).values()).isEmpty();
+    assertThat(choose(state).obstacle()).matches(each -> each.instance() == 6 && each.isWhole());
+    assertThat(choose(state, survivor(wrote(6, 2, 10))).values()).hasSize(1);
     view = view(View.Mode.CRASH);
-    assertThat(choose(state).unproven()).isEmpty();
+    assertThat(choose(state).obstacle()).isNull();
     assertThat(choose(state).votesOf(1, views(RESTORED))).hasOnlyElementsOfType(Record.Wrote.class);
   }
 
+  /** F109. */
   @Test
-  void aGapIsFilledAndWhatDoesNotContinueTheLogIsLeftOut() throws IOException {
+  void aLiarCannotRaiseAnOldValueAboveTheDecidedOne() throws IOException {
+    isTrusting = false;
+    Record.Wrote old = wrote(6, 2, 10);
+    Path decided = survivor(wrote(6, 3, 11));
+
+    assertThat(choose(decided, survivor(old), survivor(old, lock(old, 9))).values()).isEmpty();
+  }
+
+  @Test
+  void aHoleIsFilledAndAValueWithoutItsRequestsEndsThem() throws IOException {
     Record.Wrote last = wrote(7, 2, 10);
     Record.Wrote bare = new Record.Wrote(8, 2, wrote(8, 2, 10).batch(), List.of());
+    CarriedValues carried = choose(survivor(last, bare));
 
-    assertThat(choose(survivor(LogFixture.wrote(6, 10), last, bare)).values())
+    assertThat(carried.values())
         .map(CarriedValues.Value::batch)
         .containsExactly(Batch.noop(0, 6, chain.header(3)), last.batch());
+    assertThat(carried.obstacle()).matches(each -> each.instance() == 8 && !each.isWhole());
+    assertThat(carried.until(7).obstacle()).isNull();
+    assertThat(choose(survivor(lock(wrote(6, 2, 10), 2), last)).values()).isEmpty();
+    assertThat(choose(survivor(LogFixture.wrote(6, 10), last)).values()).isEmpty();
     assertThat(choose(survivor())).isEqualTo(CarriedValues.NONE);
   }
 

@@ -8,6 +8,7 @@ import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ViewProofs;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.ledger.ProvenViews;
+import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.port.Divergence;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
@@ -178,6 +179,7 @@ public record Backup(
                 if (entry.record() instanceof Record.Decided decided
                     && decided.batch().instance() > checkpoint
                     && decided.batch().instance() <= instance
+                    && decided.batch().header().timestampMicros() != Batch.NOOP_MICROS
                     && decided.batch().header().view() <= views.newest().id()) {
                   // Not the highest, because the time may have been set back.
                   micros.set(decided.batch().header().timestampMicros());
@@ -231,9 +233,9 @@ public record Backup(
   }
 
   /** Chooses among its undecided votes and those of survivors that reach no further. */
-  CarriedValues carried(List<Backup> others) throws IOException {
+  CarriedValues carried(List<Backup> others, CarriedValues.Witnesses witnesses) throws IOException {
     return CarriedValues.choose(
-        state(), instance, others.stream().map(Backup::state).toList(), views);
+        state(), instance, others.stream().map(Backup::state).toList(), views, witnesses);
   }
 
   Path state() {

@@ -18,8 +18,8 @@ import picocli.CommandLine.Spec;
       "Back up the group's state from one replica's folder. The replica may be running.",
       "The backup holds the newest checkpoint, the decisions after it and the"
           + " chain of views, but no keys. All certificates and the chain of"
-          + " decisions are verified. A running replica first has f+1 members sign its checkpoint; otherwise nobody vouches for the backup. 'lockstep log verify OUT' checks a backup at any time.",
-      "A backup is recent if it reaches the instance at which the group was when it began. Otherwise the command warns. That includes a group that is stopped or has lost its quorum."
+          + " decisions are verified. A running replica first has f+1 members sign its checkpoint. 'lockstep log verify OUT' checks a backup at any time.",
+      "A backup is recent if it reaches the instance at which the group was when it began. The command fails unless the backup is recent and vouched. A group that is stopped or has lost its quorum needs --no-require-recent."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -49,14 +49,18 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Option(
       names = "--require-recent",
-      description = "Fail, and keep an earlier backup in OUT, unless the new one is recent.")
+      negatable = true,
+      defaultValue = "true",
+      fallbackValue = "true",
+      description =
+          "Fail, and keep an earlier backup in OUT, unless the new one is recent. --no-require-recent allows a stale or unvouched one, as of a stopped group.")
   private boolean requiresRecent;
 
   @Option(
       names = "--keep",
       paramLabel = "N",
       description =
-          "For scheduled jobs: make the backup in a new folder inside OUT, point OUT/latest to it, and delete all but the newest N. Implies --require-recent, and fails if the replica has diverged.")
+          "For scheduled jobs: make the backup in a new folder inside OUT, point OUT/latest to it, and delete all but the newest N. Always requires a recent backup, and fails if the replica has diverged.")
   private Integer keep;
 
   @Option(names = "--json", description = "Print one JSON object.")

@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
@@ -89,17 +88,27 @@ final class BackupProcedure {
       made = copy.backUpTo(work.resolve(Backup.STATE), replica.settings().id());
       boolean isRecent = recency.isReachedBy(made.lastDecision());
       if (choices.requiresRecent() && !isRecent) {
-        throw new CommandFailure("no backup was made, because " + staleness(recency, made));
+        throw new CommandFailure(
+            "no backup was made, because "
+                + staleness(recency, made)
+                + (series == null
+                    ? "; --no-require-recent makes one that may lack acknowledged writes"
+                    : ""));
       }
       if (vouchers.isPresent() && vouchers.get().instance() == made.checkpoint()) {
         vouchers.get().write(work.resolve(Backup.STATE));
       }
       provenance = Provenance.of(work, made.lastDecision(), views);
+      if (!provenance.isVouched() && choices.requiresRecent() && !choices.skipsVouchers()) {
+        throw new CommandFailure(
+            "no backup was made, because nobody vouches for it: "
+                + request.reason()
+                + "; --no-vouchers makes one that rests on this replica alone");
+      }
       provenance = provenance.isVouched() ? provenance : Provenance.nobody(request.reason());
       Backup copied =
           new Backup(
               work, cluster, views, made.lastDecision(), made.checkpoint(), Optional.empty());
-      provenance = provenance.with(copied.carried(List.of()));
       time = copied.orderedTime();
       Backup.copyServiceFiles(work, replica, data, work);
       found = found.and(DivergenceMarks.read(data)); // it may have diverged during the copy

@@ -327,8 +327,7 @@ public final class LogCommand implements Callable<Integer> {
     Divergence found;
     try {
       backup = Backup.open(folder);
-      provenance =
-          Provenance.of(folder, backup.instance(), backup.views()).with(backup.carried(List.of()));
+      provenance = Provenance.of(folder, backup.instance(), backup.views());
       time = backup.orderedTime();
       found = DivergenceMarks.read(folder.resolve(Backup.STATE));
     } catch (IOException e) {

@@ -6,7 +6,6 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.View;
-import dev.lockstep.storage.CarriedValues;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.Vouchers;
@@ -99,17 +98,6 @@ record Provenance(boolean isVouched, List<Integer> members, String sentence) {
    */
   boolean passes(boolean isRecent) {
     return isVouched && (isRecent || members.isEmpty());
-  }
-
-  /** The same for a restore that orders these values too. */
-  Provenance with(CarriedValues carried) {
-    return !isVouched || carried.unproven().isEmpty()
-        ? this
-        : new Provenance(
-            false,
-            List.of(),
-            "WARNING: nobody vouches for the requests of instances %s, for which too few of the given backups have voted. A faulty replica could have made them up. %s"
-                .formatted(carried.unproven(), sentence));
   }
 
   /** A backup can end wherever its forger likes, for example before the group had other members. */

@@ -68,14 +68,14 @@ public final class RestoreCommand implements Callable<Integer> {
       paramLabel = "BACKUP",
       split = ",",
       description =
-          "After a lost quorum: the backups of the other surviving replicas. The furthest backup gives the state, and the writes that any has voted for are kept too. Give it on every machine.")
+          "After a lost quorum: the backups of the other surviving replicas. The furthest backup gives the state, and the writes that f+1 have voted for are kept too. Give it on every machine.")
   private List<Path> survivors = new ArrayList<>();
 
   @Option(
       names = "--until",
       paramLabel = "INSTANCE",
       description =
-          "Also discard the backup's decisions after this instance, to get rid of a command that never ends. Give it on every machine.")
+          "Also discard the decisions and votes after this instance, for example to get rid of a command that never ends. Give it on every machine.")
   private Long until;
 
   @Option(
@@ -84,6 +84,20 @@ public final class RestoreCommand implements Callable<Integer> {
       description =
           "For a backup without vouchers: check that this backup of another replica holds the same state. Give f of them.")
   private List<Path> others = new ArrayList<>();
+
+  @Option(
+      names = "--accept-unvouched",
+      description =
+          "Restore a backup for which nobody vouches. If its replica was faulty, that replica has chosen the whole state.")
+  private boolean acceptsUnvouched;
+
+  @Option(
+      names = "--trust",
+      paramLabel = "ID",
+      split = ",",
+      description =
+          "After a lost quorum: keep the writes that only this replica has voted for. If it was faulty, it may have made them up. Give it on every machine.")
+  private List<Integer> trusted = new ArrayList<>();
 
   @Mixin private RestoreOptions changes;
 
@@ -127,6 +141,8 @@ public final class RestoreCommand implements Callable<Integer> {
                 newGeneration,
                 survivors,
                 others,
+                acceptsUnvouched,
+                trusted,
                 acceptsLoss,
                 givenUp),
             spec.commandLine().getOut(),

@@ -9,11 +9,15 @@ import dev.lockstep.cli.view.ViewDifference;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Durability;
+import dev.lockstep.config.Generations;
 import dev.lockstep.config.KeptKey;
 import dev.lockstep.config.Owner;
 import dev.lockstep.config.ReleaseMark;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.launch.GroupSession;
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import dev.lockstep.storage.CarriedValues;
@@ -27,6 +31,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +47,8 @@ final class RestoreProcedure {
       boolean newGeneration,
       List<Path> survivors,
       List<Path> others,
+      boolean acceptsUnvouched,
+      List<Integer> trusted,
       boolean acceptsLoss,
       List<String> givenUp) {}
 
@@ -84,9 +91,14 @@ final class RestoreProcedure {
               target.clusterFile())
           .flush();
     }
-    Backup kept = until == null ? saved : saved.until(until);
-    CarriedValues carried =
-        until == null ? saved.carried(given.subList(1, given.size())) : CarriedValues.NONE;
+    CarriedValues voted =
+        saved.carried(
+            given.subList(1, given.size()), new Testimony(choices.trusted(), saved, target));
+    boolean endsInVotes =
+        until != null && until > saved.instance() && until <= lastCarriable(saved, voted);
+    Backup kept = until == null || endsInVotes ? saved : saved.until(until);
+    CarriedValues carried = until == null ? voted : voted.until(until);
+    requireNoObstacle(carried);
     RestorePlan plan = new RestorePlan(kept, carried, target, changes, joinCode);
     boolean begins = joinCode == null && !plan.resumes();
     List<Integer> lost = plan.resumes() ? List.of() : changes.leaving();
@@ -128,6 +140,11 @@ final class RestoreProcedure {
     provenance.doubt(kept.views().at(kept.instance()), today).ifPresent(out::println);
     sayCarried(given, kept, carried);
     Backup.warnOf(DivergenceMarks.read(saved.state()), out);
+    if (until != null && until >= saved.instance() && !voted.equals(carried)) {
+      out.printf(
+          "WARNING: --until discards the votes after instance %d, which may have been acknowledged.%n",
+          until);
+    }
     if (kept.instance() < saved.instance()) {
       out.printf(
           "WARNING: --until discards its instances %d to %d.%n", until + 1, saved.instance());
@@ -146,11 +163,14 @@ final class RestoreProcedure {
       out.println(
           "The state moves to disk when the replicas start. Its quota stays as it is, until the managers raise it.");
     }
-    if (extension.serviceVersionAfterRestore() == 1) {
-      out.println(
-          "The service's counters go back too, such as the versions of keys and SQL sequences. Programs must drop those that they got after the backup.");
-    }
     extension.restoreWarnings().forEach(each -> out.println("WARNING: " + each));
+    if (!provenance.isVouched() && !choices.acceptsUnvouched()) {
+      out.flush();
+      throw new IOException(
+          "nothing was restored, because nobody vouches for "
+              + saved.path()
+              + "; check it with --compare-with, or give --accept-unvouched");
+    }
     if (choices.isDryRun() || !choices.confirmed()) {
       out.printf(
           "Would give replicas %s%s the state in %s, in a group of %s%s. Everything"
@@ -171,13 +191,53 @@ final class RestoreProcedure {
       return choices.isDryRun() ? 0 : ExitCodes.BAD_INPUT;
     }
     target = restore(plan, here, bare, kept, carried);
-    if (provenance.with(carried).isVouched()) {
+    if (provenance.isVouched() && choices.trusted().isEmpty()) {
       VouchedRestore.record(target);
     }
     sayWhatIsLeft(plan, target);
     out.flush();
     plan.end();
     return 0;
+  }
+
+  /** The operator's word, and the clients' keys as the restored folder knows them. */
+  private record Testimony(List<Integer> trusted, Backup backup, ClusterDirectory target)
+      implements CarriedValues.Witnesses {
+    @Override
+    public boolean isTrusted(int replica) {
+      return trusted.contains(replica);
+    }
+
+    @Override
+    public boolean isSigned(Request request, long instance) {
+      Digest name = Generations.nameOfRequests(backup.cluster().domains(), instance);
+      return target
+          .cluster()
+          .verifier()
+          .client(
+              request.client(), Statements.request(name, request.digest()), request.signature());
+    }
+  }
+
+  private static long lastCarriable(Backup saved, CarriedValues voted) {
+    CarriedValues.Obstacle obstacle = voted.obstacle();
+    return obstacle == null ? saved.instance() + voted.values().size() : obstacle.instance() - 1;
+  }
+
+  private static void requireNoObstacle(CarriedValues carried) throws IOException {
+    CarriedValues.Obstacle obstacle = carried.obstacle();
+    if (obstacle != null) {
+      throw new IOException(
+          "nothing was restored: instance %d may have been acknowledged, but %s. Add the backups of other replicas with --survivors, %sor give up that instance and all later ones with --until %d"
+              .formatted(
+                  obstacle.instance(),
+                  (obstacle.isWhole()
+                          ? "only replicas %s have voted for it, so it may be made up"
+                          : "the votes of replicas %s lack its authentic requests, or do not continue this backup")
+                      .formatted(obstacle.holders()),
+                  obstacle.isWhole() ? "or name one that you trust with --trust ID, " : "",
+                  obstacle.instance() - 1));
+    }
   }
 
   private ClusterDirectory restore(
@@ -247,10 +307,6 @@ final class RestoreProcedure {
     if (!carried.values().isEmpty() && Backup.othersAreQuorum(given)) {
       out.println(
           "WARNING: the other replicas were a quorum. If they went on after these had stopped, they may have decided other requests there; then give that --until.");
-    }
-    if (!carried.unproven().isEmpty()) {
-      out.println(
-          "WARNING: too few of the given backups have those votes to rule out that a faulty replica made them up. --survivors adds the backups of other replicas.");
     }
   }
 
@@ -382,6 +438,8 @@ final class RestoreProcedure {
           elsewhere,
           plan.joinCode()
               + (choices.setsAside() ? " --set-aside" : "")
+              + (choices.acceptsUnvouched() ? " --accept-unvouched" : "")
+              + choices.trusted().stream().map(id -> " --trust " + id).collect(Collectors.joining())
               + (until == null ? "" : " --until " + until)
               + (choices.survivors().isEmpty() ? "" : " and the same --survivors"));
     }

@@ -227,9 +227,9 @@ class ContractCommandsTest extends GroupTest {
         .contains("entries are reproduced");
 
     group.ok("down @g");
-    group.ok("backup @g/replica-4 @backup");
+    group.ok("backup @g/replica-4 @backup --no-require-recent");
     loseData(0, 2, 3, 4);
-    group.ok("restore @backup @g --forget-later-decisions");
+    group.ok("restore @backup @g --forget-later-decisions --accept-unvouched");
     // All four replicas interpret every call of the load again, side by side in this JVM.
     group.ok("up @g --timeout 240");
     assertThat(group.ok("contract query @g " + token + TOTAL)).isEqualTo("{\"total\":3000}\n");

@@ -260,9 +260,9 @@ class EtcdCommandsTest {
     group.ok("up @g");
     group.ok("etcd quota @g 1MiB");
     group.ok("down @g");
-    group.ok("backup @g/replica-0 @b");
+    group.ok("backup @g/replica-0 @b --no-require-recent");
     group.delete("g/replica-0/data");
-    group.ok("restore @b @g --forget-later-decisions");
+    group.ok("restore @b @g --forget-later-decisions --accept-unvouched");
     up();
     assertThat(group.json("etcd status @g").path("revision").asLong())
         .isBetween(1L << 40, 100_000_000_000_000L);

@@ -108,14 +108,14 @@ class LedgerChangedServiceTest {
       append();
     }
     group.ok("down @g");
-    group.ok("backup @g/replica-0 @b");
+    group.ok("backup @g/replica-0 @b --no-require-recent");
     group.ok("up @g");
     append();
     group.ok("down @g");
     Path signed = group.path("g/replica-0/data/service/ledger-signed");
     byte[] later = Files.readAllBytes(signed);
     group.delete("g/replica-0/data");
-    group.ok("restore @b @g --forget-later-decisions");
+    group.ok("restore @b @g --forget-later-decisions --accept-unvouched");
     assertThat(signed).exists();
     Files.write(signed, later); // as if the last entry had been signed during the backup
     assertOnlyTheFirstVersionStarts();

@@ -129,7 +129,7 @@ class LedgerCommandsTest {
     }
     group.ok("down @g");
     Files.delete(group.path("g/replica-0/data/service/ledger/commands"));
-    assertThat(group.refused("backup @g/replica-0 @b")).contains("incomplete");
+    assertThat(group.refused("backup @g/replica-0 @b --no-require-recent")).contains("incomplete");
     group.ok("up @g");
     Await.until("a warning", () -> group.run("status @g").out().contains("archive lacks"));
     group.ok("view @g add");

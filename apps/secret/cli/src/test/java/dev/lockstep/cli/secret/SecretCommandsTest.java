@@ -109,11 +109,11 @@ class SecretCommandsTest extends GroupTest {
     assertThat(get("@g")).isEqualTo(VALUE);
 
     group.ok("down @g");
-    group.ok("backup @g/replica-7 @backup");
+    group.ok("backup @g/replica-7 @backup --no-require-recent");
     for (int id = 4; id < 8; id++) {
       group.delete("g/replica-" + id + "/data");
     }
-    assertThat(restore("@backup", "--store disk")).contains("signing keys");
+    assertThat(restore("@backup", "--store disk --accept-unvouched")).contains("signing keys");
     assertThat(group.refused("secret get @g db/root")).contains("secret resume");
     group.ok("secret resume @g --propose @p");
     assertThat(group.approve("@g", "@p")).contains("may read again");

@@ -282,7 +282,7 @@ class SecretSequenceTest extends GroupTest {
     } while (!attempt(
         "restore "
             + backup
-            + " @g --forget-later-decisions"
+            + " @g --forget-later-decisions --accept-unvouched"
             + lost.stream().map(id -> " --replace " + id).collect(Collectors.joining())));
     replicas.follow();
     group.ok("secret resume @g --accept-unvouched");
