@@ -32,6 +32,9 @@ public sealed interface Sighting {
   /** The session table of a correct replica after the instance hashes to this; now and then. */
   record Sessions(int replica, long instance, Digest hash) implements Sighting {}
 
+  /** The same of the replies that it holds, which are in its checkpoints too. */
+  record Replies(int replica, long instance, Digest hash) implements Sighting {}
+
   /**
    * A correct replica has its log truncated.
    *

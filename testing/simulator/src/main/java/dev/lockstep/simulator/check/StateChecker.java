@@ -9,16 +9,22 @@ import dev.lockstep.simulator.Violation;
 import java.util.HashMap;
 import java.util.Map;
 
-/** I8: after the same instance the services and session tables of correct replicas are the same. */
+/**
+ * I8: after the same instance the services, session tables and held replies of correct replicas are
+ * the same.
+ */
 public final class StateChecker implements Observer {
   private final Map<Long, Digest> states = new HashMap<>();
 
   private final Map<Long, Digest> tables = new HashMap<>();
+  private final Map<Long, Digest> replies = new HashMap<>();
 
   @Override
   public void saw(long now, Sighting sighting) {
     if (sighting instanceof Sessions seen) {
       sessions(seen.replica(), seen.instance(), seen.hash());
+    } else if (sighting instanceof Sighting.Replies seen) {
+      compare(replies, "reply state", seen.replica(), seen.instance(), seen.hash());
     } else if (sighting instanceof Executed seen) {
       executed(seen.replica(), seen.instance(), seen.stateHash());
     }

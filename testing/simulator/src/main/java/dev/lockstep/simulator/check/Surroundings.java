@@ -10,8 +10,8 @@ import org.jspecify.annotations.NullMarked;
  * @param timeout the replicas' own base timeout
  * @param retransmitCap the longest pause between a client's retransmissions
  * @param roundTrip no usual round trip between two endpoints is longer
- * @param faulty replicas that are Byzantine, die for good, have a wrong clock, or are cut off from
- *     a client where that makes them slow
+ * @param faulty replicas that are Byzantine, die for good, have a wrong clock, or are both distant
+ *     and cut off from a client
  * @param hasByzantineClients whether a client may do worse than send its requests out of order
  * @param onlyLeadersDelay whether nothing but a leader's delays makes requests slow
  * @param distance the one-way time between two replicas, as far as their sites give it

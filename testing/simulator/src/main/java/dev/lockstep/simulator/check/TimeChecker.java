@@ -11,7 +11,7 @@ import java.util.Arrays;
 /**
  * I11: ordered time strictly increases, unless the managers correct it, and never runs ahead of all
  * correct clocks by more than the bound. Replicas with wrong clocks do not count, they are among
- * the f.
+ * the f. A correction sets it to what some clock has shown, and no further back.
  */
 public final class TimeChecker implements Observer {
   private static final long NEVER = Long.MIN_VALUE;
@@ -24,6 +24,7 @@ public final class TimeChecker implements Observer {
 
   private long highestClock = NEVER;
   private long instances;
+  private long lowestClock = Long.MAX_VALUE;
   private int corrections;
 
   /** The highest offset from which a clock has leapt back since the last correction. */
@@ -48,6 +49,7 @@ public final class TimeChecker implements Observer {
   }
 
   private void clock(long now, int replica, long wallMicros) {
+    lowestClock = Math.min(lowestClock, wallMicros);
     if (!context.wrongClocks().contains(replica)) {
       if (offsets[replica] != NEVER && offsets[replica] - (wallMicros - now) > LEAP_MICROS) {
         // The group's time goes on from there. Each leap may add how late a proposal can be.
@@ -63,7 +65,18 @@ public final class TimeChecker implements Observer {
       return;
     }
     instances++;
-    if (delivery.view() != null && delivery.view().timeCorrections() > corrections) {
+    long time = delivery.timestampMicros();
+    boolean mayBeNoop = time == last + 1 && delivery.commands().isEmpty();
+    if (delivery.view() != null && delivery.view().timeCorrections() > corrections && !mayBeNoop) {
+      if (time <= last && time < lowestClock - context.clockBoundMicros() - LEAP_MICROS) {
+        throw new Violation(
+            "I11",
+            "instance "
+                + instances
+                + " is corrected to time "
+                + time
+                + ", which no clock has shown");
+      }
       // The time may go back here, and what the clocks showed earlier is no excuse any more.
       corrections = delivery.view().timeCorrections();
       highestClock = NEVER;
@@ -84,7 +97,6 @@ public final class TimeChecker implements Observer {
     if (highestClock != NEVER) {
       limit = Math.max(limit, highestClock + context.clockBoundMicros() + slack());
     }
-    long time = delivery.timestampMicros();
     if (time <= last) {
       throw new Violation(
           "I11", "instance " + instances + " has time " + time + " after time " + last);

@@ -25,7 +25,6 @@ import dev.lockstep.simulator.machine.Cluster;
 import dev.lockstep.simulator.machine.SimNetwork;
 import dev.lockstep.simulator.machine.World;
 import dev.lockstep.simulator.plan.Pace;
-import dev.lockstep.simulator.plan.RunConfig;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -114,7 +113,7 @@ final class ClientHost implements ClientActions, ContactClient.Host {
         new Client(
             new ClientConfig(
                 id,
-                RunConfig.CLUSTER,
+                world.domains().now(),
                 world.config().view(),
                 timing,
                 world.crypto().secretDigest(1_000_003L * (place + 1) + process),

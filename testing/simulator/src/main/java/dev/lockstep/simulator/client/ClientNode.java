@@ -120,10 +120,15 @@ public final class ClientNode implements SimClient {
 
   /** Leaves the work to a script, and opens a session at once. */
   public void startScripted() {
-    scripted = true;
-    quota = 0;
+    leaveToScript();
     onOpening();
     host.open(host.sessions());
+  }
+
+  /** Ends its own work, and keeps the results of further calls. */
+  public void leaveToScript() {
+    scripted = true;
+    quota = 0;
   }
 
   /** Gets another session; the old one is closed. */

@@ -11,12 +11,14 @@ import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenedResult;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.Sighting;
 import dev.lockstep.simulator.machine.Cluster;
 import dev.lockstep.simulator.machine.SimClient;
 import dev.lockstep.simulator.machine.World;
 import dev.lockstep.simulator.plan.RunConfig;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -33,15 +35,15 @@ public final class KeyedCaller implements SimClient, ClientActions {
   private static final long HANDLE = 1;
 
   /** No other client uses it. */
-  private static final long REGISTER = 1L << 50;
+  public static final long REGISTER = 1L << 50;
 
   private final Cluster cluster;
   private final World world;
   private final int place;
   private final ClientId id;
 
-  /** By replica: the attempt that is still on its way. */
-  private final Map<Integer, Message.ClientRequest> delayed = new TreeMap<>();
+  /** By sequence and replica: the calls that are still on their way. */
+  private final TreeMap<Long, Map<Integer, Message.ClientRequest>> delayed = new TreeMap<>();
 
   private @Nullable Client process;
   private int processes;
@@ -57,8 +59,26 @@ public final class KeyedCaller implements SimClient, ClientActions {
     cluster.setClient(place, this);
   }
 
-  /** A new process makes the call. If it is delayed, it arrives only after {@link #release}. */
+  /** A new process makes the call. If it is delayed, it arrives only after {@link #releaseOne}. */
   public void attempt(boolean delays) {
+    start(delays, List.of(keyed()));
+  }
+
+  /** A new process makes another call and then this one. Both are delayed. */
+  public void attemptBehindAnother() {
+    start(true, List.of(KvOperation.add(REGISTER, 0).encode(), keyed()));
+  }
+
+  private Bytes keyed() {
+    byte[] command = KvOperation.add(REGISTER, 1).encode().array();
+    byte[] keyed = KeyedCommand.of("once", command, command);
+    return new Bytes(
+        GroupRule.KEYED_DEADLINES.holdsIn(world.config().view())
+            ? KeyedCommand.withDeadline(keyed)
+            : keyed);
+  }
+
+  private void start(boolean delays, List<Bytes> calls) {
     isDelayed = delays;
     hasResult = false;
     long patience = world.config().timing().requestTimeout();
@@ -77,16 +97,17 @@ public final class KeyedCaller implements SimClient, ClientActions {
                 world.config().view(),
                 timing,
                 world.crypto().secretDigest(0x4B4559 + processes++),
-                1),
+                calls.size()),
             world.rules().quorum(),
             world.crypto().clientSigner(id),
             world.crypto(),
             this);
-    byte[] command = KvOperation.add(REGISTER, 1).encode().array();
     event(
         client -> {
           client.openSession(HANDLE);
-          client.invoke(HANDLE, 1, new Bytes(KeyedCommand.of("once", command, command)));
+          for (int i = 0; i < calls.size(); i++) {
+            client.invoke(HANDLE, i + 1, calls.get(i));
+          }
         });
     tick(processes, patience);
   }
@@ -98,10 +119,11 @@ public final class KeyedCaller implements SimClient, ClientActions {
     }
   }
 
-  /** The delayed attempt goes on its way. */
-  public void release() {
-    delayed.forEach(this::transmit);
-    delayed.clear();
+  /** The first delayed call goes on its way. */
+  public void releaseOne() {
+    if (!delayed.isEmpty()) {
+      delayed.pollFirstEntry().getValue().forEach(this::transmit);
+    }
   }
 
   /** Whether the last process has the call's result. */
@@ -131,7 +153,9 @@ public final class KeyedCaller implements SimClient, ClientActions {
   @Override
   public void send(int replica, Message.ClientRequest message) {
     if (isDelayed && message.request().kind() == Request.Kind.ORDERED) {
-      delayed.put(replica, message);
+      delayed
+          .computeIfAbsent(message.request().sequence(), any -> new TreeMap<>())
+          .put(replica, message);
     } else {
       transmit(replica, message);
     }

@@ -10,6 +10,7 @@ import dev.lockstep.storage.Vouchers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.NullMarked;
 
@@ -26,6 +27,7 @@ public final class BackupFault {
   private final World world;
   private final ReplicaNode source;
   private final SplittableRandom random;
+  private Optional<RestoredGroup> restored = Optional.empty();
 
   public BackupFault(Cluster cluster, FaultEvent event) {
     this.cluster = cluster;
@@ -36,13 +38,23 @@ public final class BackupFault {
 
   /** Takes the first backup without vouchers, and the second when the replica has answered. */
   public void strike() {
-    new RestoreDrill(cluster, random).run(source);
+    drill();
     Path requests = source.machine().disk().path().resolve("backup-requests");
     if (source.isRunning() && Files.exists(requests)) {
       await(
           DataFolder.access(
               () -> new BackupRequest(Files.createFile(requests.resolve("operator")))));
     }
+  }
+
+  private void drill() {
+    new RestoreDrill(cluster, random).run(source);
+    restored = DataFolder.access(new LostQuorum(cluster, random)::choose);
+  }
+
+  /** What the last drill would have restored, unless the run changes the group. */
+  public Optional<RestoredGroup> restored() {
+    return restored.filter(any -> world.config().joiners() == 0);
   }
 
   private void await(BackupRequest request) {
@@ -54,7 +66,7 @@ public final class BackupFault {
               "B1", "the backup of replica " + source.id() + " is refused: " + answer.reason());
       case VOUCHED -> {
         checkVouchers();
-        new RestoreDrill(cluster, random).run(source);
+        drill();
         close(request);
       }
       default -> close(request);

@@ -78,7 +78,12 @@ public final class DataFolder {
 
   /** A folder on another disk with what this one holds now. */
   DataFolder copy() {
-    DataFolder copy = new DataFolder(world, replica, snapshot());
+    return copyFor(replica);
+  }
+
+  /** The same as another replica's, once its log is {@linkplain #rewrite rewritten}. */
+  DataFolder copyFor(int owner) {
+    DataFolder copy = new DataFolder(world, owner, snapshot());
     copy.isDamaged = isDamaged;
     copy.hasRebooted = hasRebooted;
     return copy;
@@ -90,6 +95,10 @@ public final class DataFolder {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  int replica() {
+    return replica;
   }
 
   /** The folder for a process. */
@@ -408,7 +417,8 @@ public final class DataFolder {
     rewrite(records().stream().filter(kept).toList());
   }
 
-  private void rewrite(List<Record> records) {
+  /** Its log holds these records and no others. */
+  void rewrite(List<Record> records) {
     LogListener unheard =
         new LogListener() {
           @Override

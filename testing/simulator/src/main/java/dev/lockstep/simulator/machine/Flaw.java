@@ -116,6 +116,16 @@ public interface Flaw {
     return true;
   }
 
+  /** Whether a restore asks for f+1 votes before it carries a value. */
+  default boolean doubtsLoneVotes() {
+    return true;
+  }
+
+  /** Whether a restore records the floor for the numbers that clients keep. */
+  default boolean recordsFloors() {
+    return true;
+  }
+
   /** Whether a restore is a request to the replica; if not, it writes into the data folder. */
   default boolean restoresByRequest() {
     return true;

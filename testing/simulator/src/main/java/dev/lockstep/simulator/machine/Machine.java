@@ -13,6 +13,12 @@ public final class Machine {
   /** All clocks show this at the start, give or take their errors. */
   static final long EPOCH = Volume.EPOCH;
 
+  /** The newest version of the code with which a run begins. */
+  public static final int CODE = Integer.MAX_VALUE - 1;
+
+  /** The same of code whose migrations never fail. */
+  static final int CORRECTED_CODE = CODE + 1;
+
   private final World world;
   private final int id;
   private final int twin;
@@ -40,7 +46,8 @@ public final class Machine {
   /** The oldest version of the service that the code on this machine has. */
   private int oldestVersion = 1;
 
-  private int newestVersion = Integer.MAX_VALUE;
+  private int newestVersion = CODE;
+  private boolean failsReads;
 
   private long highestDelivered;
 
@@ -304,6 +311,20 @@ public final class Machine {
   public void deploy(int oldest, int newest) {
     oldestVersion = oldest;
     newestVersion = newest;
+  }
+
+  /** Its next process has code whose migrations never fail. */
+  public void deployCorrectedCode() {
+    newestVersion = CORRECTED_CODE;
+  }
+
+  /** From now until the network heals, some ordered reads run out of memory here. */
+  public void failReads() {
+    failsReads = true;
+  }
+
+  boolean failsRead() {
+    return failsReads && !world.isHealed() && world.hardware().nextInt(3) == 0;
   }
 
   int newestVersion() {

@@ -34,10 +34,13 @@ final class PushingService extends SimService implements Replier, TimedService {
 
   @Override
   public byte[] executeOrdered(byte[] command, MessageContext context) {
-    state.registers.putIfAbsent(
-        DEADLINE,
-        context.timestampMicros() + TIMEOUTS_AHEAD * world.config().timing().requestTimeout());
-    return super.executeOrdered(command, context);
+    byte[] result = super.executeOrdered(command, context);
+    if (!context.isRead()) {
+      state.registers.putIfAbsent(
+          DEADLINE,
+          context.timestampMicros() + TIMEOUTS_AHEAD * world.config().timing().requestTimeout());
+    }
+    return result;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.lockstep.simulator.machine;
 
 import dev.lockstep.network.contact.ContactFrame;
+import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
@@ -17,13 +18,14 @@ import dev.lockstep.replica.assembly.ReplicaAssembly;
 import dev.lockstep.replica.runtime.StopSwitch;
 import dev.lockstep.simulator.Sighting;
 import dev.lockstep.simulator.Violation;
-import dev.lockstep.simulator.plan.RunConfig;
+import dev.lockstep.simulator.plan.Fault;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** One process of a replica: the real {@link ReplicaAssembly} in a {@link SimEnvironment}. */
@@ -274,7 +276,7 @@ final class ReplicaProcess implements SimReplica, StopSwitch {
               .crypto()
               .client(
                   request.client(),
-                  Statements.request(RunConfig.CLUSTER, request.digest()),
+                  Statements.request(world.domains().now(), request.digest()),
                   request.signature())) {
         return;
       }
@@ -392,6 +394,10 @@ final class ReplicaProcess implements SimReplica, StopSwitch {
         most = Math.max(most, replica().inspect().sponsoredRequests(member.replica()));
       }
       saw(new Sighting.Held(id, status.openInstances(), most, status.pendingRequests()));
+      if (world.config().has(Fault.FAILED_READ) && !status.isTentative()) {
+        Map.Entry<Long, Digest> replies = replica().inspect().replyHash();
+        saw(new Sighting.Replies(id, replies.getKey(), replies.getValue()));
+      }
     }
     if (machine.isAmnesiac() && !machine.isOldCopy() && !replica().status().isLearner()) {
       machine.recovered();

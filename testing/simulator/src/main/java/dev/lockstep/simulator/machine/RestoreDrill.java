@@ -1,13 +1,11 @@
 package dev.lockstep.simulator.machine;
 
 import dev.lockstep.protocol.ledger.ProvenViews;
-import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.simulator.Violation;
 import dev.lockstep.simulator.disk.Device;
 import dev.lockstep.simulator.disk.Volume;
 import dev.lockstep.simulator.plan.RunConfig;
-import dev.lockstep.storage.CarriedValues;
 import dev.lockstep.storage.LogException;
 import dev.lockstep.storage.LogReader;
 import dev.lockstep.storage.LogVerifier;
@@ -15,23 +13,20 @@ import dev.lockstep.storage.RestoreRequest;
 import dev.lockstep.storage.StateCopy;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes real backups of copies of the disks as they are now, and restores from them.
+ * Takes real backups of copies of the disks as they are now, and restores from them. {@link
+ * LostQuorum} does that with several.
  *
  * <ul>
  *   <li>B2: a backup of an undamaged folder succeeds, except during a transfer. After damage it
  *       fails, or reaches as far.
  *   <li>B3: a restore that is killed at any call leaves a folder that refuses to start or has the
  *       whole state, and it can be repeated.
- *   <li>B4: if the quorum were lost now, a restore would keep each decided value that a survivor
- *       holds.
  * </ul>
  */
 @NullMarked
@@ -66,7 +61,7 @@ final class RestoreDrill {
     }
   }
 
-  private record Backup(Path path, long last, ProvenViews views) {}
+  record Backup(Path path, long last, ProvenViews views) {}
 
   private final Cluster cluster;
   private final World world;
@@ -87,7 +82,6 @@ final class RestoreDrill {
       ReplicaNode target = nodes.get(random.nextInt(nodes.size()));
       DataFolder.access(() -> restoreTwice(backup, target.machine().disk().copy(), target.id()));
     }
-    DataFolder.access(this::loseQuorum);
   }
 
   private StateCopy copyOf(Path source, ProvenViews views) {
@@ -95,7 +89,7 @@ final class RestoreDrill {
   }
 
   /** Null if there is nothing to back up, or damage is in the way. */
-  private @Nullable Backup backUpOrNull(DataFolder source) {
+  @Nullable Backup backUpOrNull(DataFolder source) {
     ProvenViews views = world.proofs();
     StateCopy copy = copyOf(source.path(), views);
     if (world.flaw().backsUpVotes()) {
@@ -108,7 +102,7 @@ final class RestoreDrill {
     try {
       return source.isEmpty()
           ? null
-          : new Backup(target, copy.backUpTo(target, 0).lastDecision(), views);
+          : new Backup(target, copy.backUpTo(target, source.replica()).lastDecision(), views);
     } catch (LogException.Empty nothing) {
       return null;
     } catch (IOException e) {
@@ -175,83 +169,5 @@ final class RestoreDrill {
     } else {
       content.writeTo(data);
     }
-  }
-
-  /** The last decisions may have reached none of the survivors. */
-  private CarriedValues loseQuorum() throws IOException {
-    long reached = cluster.decisions() - random.nextInt(3);
-    List<Backup> backups = new ArrayList<>();
-    List<Record> held = new ArrayList<>();
-    List<Record> all = new ArrayList<>();
-    for (ReplicaNode node : cluster.correctNodes()) {
-      all.addAll(node.records());
-      if (random.nextBoolean() || !node.machine().disk().isSound()) {
-        continue;
-      }
-      DataFolder survivor = node.machine().disk().copy();
-      if (node.isRunning() && survivor.checkpoints().stream().allMatch(each -> each <= reached)) {
-        survivor.keep(each -> precedes(each, reached + 1));
-      }
-      Backup backup = backUpOrNull(survivor);
-      if (backup != null) {
-        backups.add(backup);
-        held.addAll(survivor.records());
-      }
-    }
-    if (backups.isEmpty()) {
-      return CarriedValues.NONE;
-    }
-    backups.sort(Comparator.comparingLong(Backup::last));
-    Backup furthest = backups.remove(backups.size() - 1);
-    CarriedValues carried =
-        CarriedValues.choose(
-            furthest.path,
-            furthest.last,
-            backups.stream().map(Backup::path).toList(),
-            furthest.views);
-    for (Record record : all) {
-      if (record instanceof Record.Decided decided && isOwed(decided, furthest, held)) {
-        world.figures().happened("value-carried");
-        if (carried.values().stream().noneMatch(each -> each.batch().equals(decided.batch()))) {
-          throw new Violation(
-              "B4",
-              "a restore after %d drops instance %d, which a survivor holds"
-                  .formatted(furthest.last, decided.batch().instance()));
-        }
-      }
-    }
-    return carried;
-  }
-
-  /** Whether a log that lacks the decision of this instance can hold the record (RULES 26). */
-  private boolean precedes(Record record, long undecided) {
-    long horizon = undecided + world.config().view().window();
-    return !(record instanceof Record.Decided decided && decided.batch().instance() >= undecided)
-        && !(record instanceof Record.Wrote wrote && wrote.instance() >= horizon)
-        && !(record instanceof Record.Locked lock && lock.instance() >= horizon);
-  }
-
-  /**
-   * A survivor has locked it in the regency that decided it, so no other value can rank higher. A
-   * vote for a bound value may lack its requests.
-   */
-  private boolean isOwed(Record.Decided decided, Backup restored, List<Record> held) {
-    Batch batch = decided.batch();
-    return batch.instance() > restored.last
-        && batch.instance() <= restored.last + world.config().view().window()
-        && batch.header().view() <= restored.views.newest().id()
-        && !batch.references().isEmpty()
-        && held.stream()
-            .anyMatch(
-                each ->
-                    each instanceof Record.Wrote wrote
-                        && wrote.batch().equals(batch)
-                        && wrote.bodies().size() == decided.bodies().size())
-        && held.stream()
-            .anyMatch(
-                each ->
-                    each instanceof Record.Locked lock
-                        && lock.digest().equals(batch.digest())
-                        && lock.regency() >= decided.certificate().regency());
   }
 }

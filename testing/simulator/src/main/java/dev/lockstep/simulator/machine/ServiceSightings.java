@@ -24,6 +24,7 @@ record ServiceSightings(World world, ReplicaProcess process, SimService service)
       process.saw(new Sighting.Executed(process.id(), instance, state));
       if (process.isCorrect() && service.lastInstance() == instance) {
         world.onServiceVersion(service.versionInForce());
+        world.onNumber(service.number());
       }
       if (service.deadline() != Long.MAX_VALUE) {
         process.saw(

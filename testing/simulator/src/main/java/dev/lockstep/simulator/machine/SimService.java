@@ -13,6 +13,7 @@ import dev.lockstep.protocol.port.Delivery.Command;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.SimCrypto;
+import dev.lockstep.simulator.plan.Fault;
 import dev.lockstep.storage.rolling.RollingStore;
 import java.io.IOException;
 import java.io.InputStream;
@@ -61,6 +62,9 @@ class SimService implements SingleExecutable, Recoverable, VersionedService {
   State state = new State();
 
   private final Machine machine;
+  private final int code;
+  private final boolean marksReads;
+  private final boolean keepsNumbers;
 
   /** What a state has beside its registers: it makes transfers long. */
   private final int ballast;
@@ -81,6 +85,9 @@ class SimService implements SingleExecutable, Recoverable, VersionedService {
     this.world = world;
     this.machine = machine;
     this.process = process;
+    code = machine.newestVersion();
+    marksReads = world.config().has(Fault.FAILED_READ);
+    keepsNumbers = world.config().has(Fault.BACKUP) || !world.domains().restored().isEmpty();
     ballast = world.config().network().stateBytes();
     store =
         world.config().rolls() ? new SimStore(world.config().checkpointing().pieceBytes()) : null;
@@ -144,13 +151,24 @@ class SimService implements SingleExecutable, Recoverable, VersionedService {
 
   @Override
   public byte[] executeOrdered(byte[] command, MessageContext context) {
+    KvOperation operation = KvOperation.decodeOrNull(new Bytes(command));
+    if (operation != null && operation.isRead() && marksReads) {
+      context.markAsRead();
+      if (machine.failsRead()) {
+        world.figures().happened("read-failed");
+        throw new OutOfMemoryError("this machine's heap is tight");
+      }
+      return executeUnordered(command, context);
+    }
+    if (keepsNumbers) {
+      state.registers.put(World.NUMBER_REGISTER, context.nextNumber(number()));
+    }
     note(context.serviceVersion());
     inForce = context.serviceVersion();
     changeStore();
     if (store != null) {
       note(store.call(state.history, context));
     }
-    KvOperation operation = KvOperation.decodeOrNull(new Bytes(command));
     if (operation == null) {
       return new byte[0];
     }
@@ -202,7 +220,7 @@ class SimService implements SingleExecutable, Recoverable, VersionedService {
 
   @Override
   public int version() {
-    return machine.newestVersion();
+    return code;
   }
 
   @Override
@@ -213,6 +231,7 @@ class SimService implements SingleExecutable, Recoverable, VersionedService {
       store.onUpgrade(version);
     }
     if (view.rulesVersion() >= RulesVersion.FOURTH
+        && code != Machine.CORRECTED_CODE
         && Math.floorMod(world.config().seed() + view.serviceVersion(), 3) == 0) {
       world.figures().happened("migration-failed");
       throw new IllegalStateException("half of the state is migrated");
@@ -305,6 +324,10 @@ class SimService implements SingleExecutable, Recoverable, VersionedService {
   }
 
   // ---- for the checkers
+
+  long number() {
+    return state.registers.getOrDefault(World.NUMBER_REGISTER, 0L);
+  }
 
   long deadline() {
     return state.registers.getOrDefault(DEADLINE, Long.MAX_VALUE);

@@ -67,7 +67,7 @@ final class SimSetup implements ReplicaSetup {
 
   @Override
   public Domains domains() {
-    return Domains.only(RunConfig.CLUSTER);
+    return world.domains();
   }
 
   @Override
@@ -99,7 +99,7 @@ final class SimSetup implements ReplicaSetup {
   public ReplicaConfig core(boolean usesStore) {
     return new ReplicaConfig(
         self(),
-        RunConfig.CLUSTER,
+        domains(),
         firstView(),
         config.timing(),
         config.budgets(),

@@ -26,6 +26,9 @@ import java.util.function.BooleanSupplier;
  * <p>Endpoints are the replicas by their ids, then the clients by their places.
  */
 public final class World {
+  /** Counts the service's commands, as clients would keep it for a version. */
+  public static final long NUMBER_REGISTER = Long.MIN_VALUE + 2;
+
   private final RunConfig config;
   private final Variant variant;
   private final List<Observer> observers;
@@ -43,6 +46,8 @@ public final class World {
   private boolean healed;
   private boolean isWatched = true;
   private int serviceVersion = 1;
+  private long highestNumber;
+  private Domains domains = Domains.only(RunConfig.CLUSTER);
   private boolean wantsLoad = true;
   private HandlingListener handlingListener;
   private final Baton baton = new Baton();
@@ -165,9 +170,23 @@ public final class World {
     return crypto;
   }
 
+  /** The generations of the group. */
+  public Domains domains() {
+    return domains;
+  }
+
+  /** Before any process starts. */
+  void setDomains(Domains restored) {
+    domains = restored;
+  }
+
+  Variant variant() {
+    return variant;
+  }
+
   /** A new chain of views that begins with the first. */
   ProvenViews proofs() {
-    return new ProvenViews(config.view(), Domains.only(RunConfig.CLUSTER), crypto, view -> {});
+    return new ProvenViews(config.view(), domains, crypto, view -> {});
   }
 
   /** Randomness of processors: how long execution and cryptography take. */
@@ -264,6 +283,15 @@ public final class World {
     return serviceVersion;
   }
 
+  /** The highest value of the service's counter that a client may have seen. */
+  public long highestNumber() {
+    return highestNumber;
+  }
+
+  void onNumber(long number) {
+    highestNumber = Math.max(highestNumber, number);
+  }
+
   void onServiceVersion(int inForce) {
     serviceVersion = Math.max(serviceVersion, inForce);
   }
@@ -307,6 +335,10 @@ public final class World {
 
   HandlingListener handlingListenerOrNull() {
     return handlingListener;
+  }
+
+  Tracer tracerOrNull() {
+    return tracer;
   }
 
   public boolean isTracing() {

@@ -35,6 +35,25 @@ final class BackupMutants {
                 })
             .huntedIn(BACKUPS),
         Mutants.breaks(
+                "lone-vote-restored", "a restore carries a value that one replica has voted for")
+            .at(
+                new Flaw() {
+                  @Override
+                  public boolean doubtsLoneVotes() {
+                    return false;
+                  }
+                })
+            .huntedIn(Mutants.BFT.withFault("backup")),
+        Mutants.breaks("numbers-reused", "a restored service counts on from the backup")
+            .at(
+                new Flaw() {
+                  @Override
+                  public boolean recordsFloors() {
+                    return false;
+                  }
+                })
+            .huntedIn(BACKUPS),
+        Mutants.breaks(
                 "votes-not-restored", "a restore after a lost quorum takes only stored decisions")
             .at(
                 new Flaw() {

@@ -3,6 +3,7 @@ package dev.lockstep.simulator.mutant;
 import dev.lockstep.protocol.rules.DeliveryRule;
 import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.simulator.adversary.view.WithholdFirst;
 import dev.lockstep.simulator.plan.Fault;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -59,6 +60,31 @@ final class TimeMutants {
                   }
                 })
             .huntedIn(Mutants.ANY.withFault(Fault.CLOCK_LEAP.label())),
+        Mutants.breaks("noop-corrects-time", "a correction takes the time of a NOOP")
+            .in(
+                DeliveryRule.class,
+                new DeliveryRule() {
+                  @Override
+                  public boolean skipsNoops(View view) {
+                    return false;
+                  }
+                })
+            .huntedIn(
+                Mutants.BFT
+                    .withChanges()
+                    .withWindow(4)
+                    .withFault("none")
+                    .withAdversary(WithholdFirst.NAME)),
+        Mutants.breaks("late-attempt-runs", "a keyed command is executed after its deadline")
+            .in(
+                DeliveryRule.class,
+                new DeliveryRule() {
+                  @Override
+                  public boolean refusesLateAttempts() {
+                    return false;
+                  }
+                })
+            .huntedIn(Mutants.ANY.withFault(Fault.KEY_RETRY.label())),
         Mutants.breaks("keys-age-fast", "idempotency keys age faster than sessions")
             .in(
                 DeliveryRule.class,

@@ -104,6 +104,7 @@ public enum Fault {
   HANDOVER("handover"),
   /**
    * A replica is backed up at any moment, and a copy of another one's folder is restored from that.
+   * So is a whole group.
    */
   BACKUP("backup"),
   /** The clocks of one machine, or of all, leap by minutes or years, and return. */
@@ -112,7 +113,11 @@ public enum Fault {
    * A client dies, and another process repeats its keyed call. The clocks leap between the
    * attempts.
    */
-  KEY_RETRY("key-retry");
+  KEY_RETRY("key-retry"),
+  /** A replica misses a migration that fails, and returns with code in which it succeeds. */
+  CORRECTED_CODE("corrected-code"),
+  /** Ordered reads run out of memory on one replica. */
+  FAILED_READ("failed-read");
 
   private final String label;
 
@@ -127,7 +132,10 @@ public enum Fault {
 
   /** Whether it strikes at changes of the group, and so does nothing in a run without them. */
   public boolean isAimedAtChanges() {
-    return this == CHANGE_SPLIT || this == CHANGE_POWER || this == CHANGE_ABSENCE;
+    return this == CHANGE_SPLIT
+        || this == CHANGE_POWER
+        || this == CHANGE_ABSENCE
+        || this == CORRECTED_CODE;
   }
 
   /** Whether it is a story that takes a whole run, and needs the managers. */

@@ -30,7 +30,8 @@ final class FaultDraw {
           Fault.BACKUP,
           Fault.UNCONFIRMED,
           Fault.HANDOVER,
-          Fault.KEY_RETRY);
+          Fault.KEY_RETRY,
+          Fault.FAILED_READ);
 
   /** Those that a run has for good; they count against f, and are drawn with the adversaries. */
   private static final Set<Fault> PERMANENT = EnumSet.of(Fault.WRONG_CLOCK, Fault.GONE);
@@ -74,6 +75,12 @@ final class FaultDraw {
     if (fault == Fault.ROLLING_RESTART || fault == Fault.OLD_COPY) {
       return 12;
     }
+    if (fault == Fault.CORRECTED_CODE) {
+      return restrictions.changes() ? 8 : 0;
+    }
+    if (fault == Fault.FAILED_READ) {
+      return restrictions.bundles() ? 0 : 8; // the checkers know no bundle with a missing result
+    }
     if (fault.isAimedAtChanges()) {
       return !restrictions.changes() ? 0 : fault == Fault.CHANGE_ABSENCE ? 20 : 50;
     }
@@ -90,6 +97,7 @@ final class FaultDraw {
     return draws(Fault.ISOLATION)
         || draws(Fault.TRANSFER_CRASH)
         || draws(Fault.CHANGE_ABSENCE)
+        || draws(Fault.CORRECTED_CODE)
         || draws(Fault.STRANDED);
   }
 
@@ -255,6 +263,11 @@ final class FaultDraw {
         targets = one(dice, correct);
         at = dice.nextLong(healAt / 2);
         until = healAt - timeout;
+      }
+      case CORRECTED_CODE, FAILED_READ -> {
+        targets = one(dice, correct & (1L << view.size()) - 1);
+        at = dice.nextLong(healAt / 4);
+        until = healAt;
       }
       case UNCONFIRMED, HANDOVER -> targets = everybody;
       case STRANDED -> {

@@ -6,7 +6,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
-/** Draws clocks that leap and keyed calls that are repeated. Both need version 4 of the rules. */
+/** Draws clocks that leap, and gives a run the version of the rules that its faults need. */
 @NullMarked
 final class TimeDraw {
   private static final List<Long> MINUTES = List.of(10L, 60L, 3_000L, 500_000L, 5_000_000L);
@@ -14,10 +14,14 @@ final class TimeDraw {
   private TimeDraw() {}
 
   static RunConfig apply(RunConfig usual) {
-    return usual.has(Fault.CLOCK_LEAP) || usual.has(Fault.KEY_RETRY)
-        ? new RunConfigBuilder(usual)
-            .view(usual.view().withRulesVersion(RulesVersion.FOURTH))
-            .build()
+    int least = 1;
+    if (usual.has(Fault.CORRECTED_CODE) || usual.has(Fault.FAILED_READ)) {
+      least = RulesVersion.NEWEST;
+    } else if (usual.has(Fault.CLOCK_LEAP) || usual.has(Fault.KEY_RETRY)) {
+      least = usual.seed() % 3 == 0 ? RulesVersion.FOURTH : RulesVersion.NEWEST;
+    }
+    return least > usual.view().rulesVersion()
+        ? new RunConfigBuilder(usual).view(usual.view().withRulesVersion(least)).build()
         : usual;
   }
 

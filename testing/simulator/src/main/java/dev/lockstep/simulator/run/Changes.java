@@ -1,6 +1,7 @@
 package dev.lockstep.simulator.run;
 
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.LeasePolicy;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.Policy;
@@ -11,9 +12,11 @@ import dev.lockstep.protocol.view.ViewChange;
 import dev.lockstep.protocol.view.Weights;
 import dev.lockstep.simulator.Sighting;
 import dev.lockstep.simulator.Violation;
+import dev.lockstep.simulator.adversary.view.WithholdFirst;
 import dev.lockstep.simulator.client.ByzantineClient;
 import dev.lockstep.simulator.client.SimManager;
 import dev.lockstep.simulator.machine.Cluster;
+import dev.lockstep.simulator.machine.Machine;
 import dev.lockstep.simulator.machine.World;
 import dev.lockstep.simulator.plan.Fault;
 import dev.lockstep.simulator.plan.LeaseDraw;
@@ -193,6 +196,16 @@ final class Changes {
   /** Something that could be of use. */
   private ViewChange wanted(View view) {
     ViewChange same = ViewChange.of(view);
+    if (world.config().has(Fault.CORRECTED_CODE) && random.nextBoolean()) {
+      return serviceSwitch(view);
+    }
+    for (int liar : world.byzantine()) {
+      if (world.config().adversaries().get(liar).contains(WithholdFirst.NAME)
+          && view.contains(liar)
+          && random.nextBoolean()) {
+        return same.withLeader(liar).withCorrectedTime();
+      }
+    }
     List<Integer> ready = new ArrayList<>();
     for (Member learner : view.learners()) {
       if (manager.isReady(learner.replica())) {
@@ -210,6 +223,13 @@ final class Changes {
       return same.withLearner(new Member(next++, 1));
     }
     return other(view, same);
+  }
+
+  private static ViewChange serviceSwitch(View view) {
+    ViewChange change = ViewChange.of(view).withServiceVersion(view.serviceVersion() + 1);
+    return GroupRule.NAMED_MIGRATION_CODE.holdsIn(view)
+        ? change.withCodeVersion(Machine.CODE)
+        : change;
   }
 
   /** A learner asks for empty batches, and so ends the silence of a quiet run. */
@@ -250,7 +270,7 @@ final class Changes {
     Limits limits = view.limits();
     long patience = world.config().timing().requestTimeout();
     return switch (random.nextInt(13)) {
-      case 10, 11 -> same.withServiceVersion(view.serviceVersion() + 1);
+      case 10, 11 -> serviceSwitch(view);
       case 12 -> withoutExtensions(view);
       case 0 -> same.withMember(any(view.members()).withWeight(1 + random.nextInt(4)));
       case 1 ->

@@ -62,6 +62,12 @@ public final class Simulation {
   /** Null in most runs. */
   private Plot plot;
 
+  /** Null without that fault. */
+  private KeyRetry keyRetry;
+
+  /** Null without that fault. */
+  private BackupFault backups;
+
   /** Null if the group never changes. */
   private Changes changes;
 
@@ -132,10 +138,8 @@ public final class Simulation {
     faulty.addAll(config.gone());
     faulty.addAll(config.wrongClocks());
     for (FaultEvent each : config.faults()) {
-      // Relaying to a distant leader can take a timeout, and the next one may have a link. So can
-      // a queue of tiny batches, each of which waits for members to fetch a request.
-      if ((sites != null || config.view().limits().batchRequests() <= 2)
-          && each.fault() == Fault.CLIENT_LINK) {
+      // Relaying to a distant leader can take a timeout, and the next one may have a link.
+      if (sites != null && each.fault() == Fault.CLIENT_LINK) {
         IntStream.range(0, config.machines())
             .filter(id -> (each.targets() >>> id & 1) != 0)
             .forEach(faulty::add);
@@ -201,7 +205,13 @@ public final class Simulation {
       }
       world.saw(new Sighting.Ended());
       world.stopWatching();
+      if (keyRetry != null) {
+        keyRetry.finish(clients.get(0));
+      }
       HealthCheck.run(cluster, clients.get(0));
+      if (backups != null) {
+        backups.restored().ifPresent(group -> RestoredRun.run(world, group));
+      }
     } catch (Violation found) {
       violation = found;
       world.trace("world", "VIOLATION " + found.getMessage());
@@ -276,9 +286,24 @@ public final class Simulation {
       case STALE_LEADER -> world.schedule(event.at(), staleLeaders::strike);
       case STRANDED -> forTargets(event, node -> node.machine().failInstalls((int) event.amount()));
       case CLOCK_LEAP -> TimeFaults.leap(cluster, event);
-      case KEY_RETRY -> TimeFaults.retry(cluster, event);
+      case KEY_RETRY -> keyRetry = new KeyRetry(cluster, event);
+      case FAILED_READ ->
+          world.schedule(event.at(), () -> forTargets(event, node -> node.machine().failReads()));
+      case CORRECTED_CODE ->
+          world.schedule(
+              event.at(),
+              () ->
+                  forTargets(
+                      event,
+                      node -> {
+                        node.kill(event.until());
+                        node.machine().deployCorrectedCode();
+                      }));
       case OLD_COPY -> oldCopies.add(new OldCopyFault(cluster, event));
-      case BACKUP -> world.schedule(event.at(), new BackupFault(cluster, event)::strike);
+      case BACKUP -> {
+        backups = new BackupFault(cluster, event);
+        world.schedule(event.at(), backups::strike);
+      }
       case UNCONFIRMED, HANDOVER -> {
         plot =
             event.fault() == Fault.HANDOVER

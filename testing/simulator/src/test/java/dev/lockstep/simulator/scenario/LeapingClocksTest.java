@@ -108,7 +108,7 @@ class LeapingClocksTest {
       jump(minute * 60 * SECOND);
     }
     long before = last().instance();
-    caller.release();
+    caller.releaseOne();
     cluster.runFor(SECOND / 10);
     assertThat(cluster.replica(1).delivered())
         .anyMatch(each -> each.instance() > before && !each.commands().isEmpty());

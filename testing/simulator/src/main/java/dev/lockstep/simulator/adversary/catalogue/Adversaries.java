@@ -72,6 +72,7 @@ import dev.lockstep.simulator.adversary.transfer.SilentSource;
 import dev.lockstep.simulator.adversary.transfer.TransferFlood;
 import dev.lockstep.simulator.adversary.view.OldKeys;
 import dev.lockstep.simulator.adversary.view.WithholdCertify;
+import dev.lockstep.simulator.adversary.view.WithholdFirst;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -372,6 +373,11 @@ public final class Adversaries {
         Stage.CONTENT,
         ForgedView::new);
     add("withhold-certify", "never signs a new view", Stage.DELIVERY, WithholdCertify::new);
+    add(
+        WithholdFirst.NAME,
+        "withholds the first proposal of a new view",
+        Stage.DELIVERY,
+        WithholdFirst::new);
     add("old-keys", "starts regencies with keys of removed replicas", Stage.CONTENT, OldKeys::new);
     PLAIN = List.copyOf(ALL.keySet());
     ATTACKS_ON_SYNCHRONIZATION =
