@@ -25,7 +25,11 @@ public enum ExecutionRule {
   /** A command that throws has no result, where it had an empty one. */
   NO_RESULT_AFTER_EXCEPTION(5),
   /** Each {@link StoredService} has a quota, and gets even the smallest first one. */
-  STORE_QUOTA(5);
+  STORE_QUOTA(5),
+  /** A shard records its recent handovers, and executes commands for one tenure of their keys. */
+  SHARD_TENURES(5),
+  /** A shard's reconciliation raises its numbers, even if another group was restored. */
+  RECONCILED_NUMBERS(5);
 
   private final int since;
 

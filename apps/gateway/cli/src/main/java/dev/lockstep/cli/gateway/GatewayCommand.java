@@ -11,7 +11,6 @@ import dev.lockstep.cli.cluster.ServiceClassLoader;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.cli.web.LocalSecret;
 import dev.lockstep.cli.web.Serving;
-import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.http.Access;
 import dev.lockstep.http.Route;
 import dev.lockstep.replica.BuildInfo;
@@ -192,9 +191,7 @@ final class GatewayCommand implements Callable<Integer> {
           "No replica here names the group's service; give --service for its own routes, unless it is a typed one.");
     }
     if (!invoker.keepsIdempotencyKeys()) {
-      out.println(
-          "Only this process remembers idempotency keys"
-              + (invoker instanceof ServiceProxy ? ", until 'lockstep upgrade DIR'." : "."));
+      out.println("Only this process remembers idempotency keys, until 'lockstep upgrade DIR'.");
     }
     out.printf(
         "The gateway listens on %s. Its token is in %s.",

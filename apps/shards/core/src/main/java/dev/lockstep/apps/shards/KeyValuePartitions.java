@@ -172,6 +172,11 @@ public final class KeyValuePartitions
   }
 
   @Override
+  public void raiseNumbers(long floor) {
+    store.adopt(List.of(), floor);
+  }
+
+  @Override
   public byte[] executeOrdered(byte[] command, MessageContext context) {
     return store.executeOrdered(command, context);
   }

@@ -1,5 +1,6 @@
 package dev.lockstep.apps.shards;
 
+import dev.lockstep.api.KeyedCommand;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.CommandService;
@@ -25,12 +26,14 @@ final class KeyValueRoute implements RoutedInvoker.Route {
 
   @Override
   public CompletableFuture<byte[]> invoke(byte[] command, boolean ordered, boolean blocking) {
-    KeyValueCommand parsed = KeyValueCommand.parse(command);
+    KeyValueCommand parsed = KeyValueCommand.parse(KeyedCommand.command(command));
     if (parsed == null || parsed.operation() < KeyValueCommand.RANGE) {
       // Any group gives the same answer to a command without keys.
       return router.invoke(parsed == null ? ANY_KEY : parsed.keys(), command, ordered, blocking);
     }
-    return new Scan(parsed, blocking).from(parsed.keys());
+    CompletableFuture<byte[]> page = new Scan(parsed, blocking).from(parsed.keys());
+    // A scan changes nothing, so no group keeps its idempotency key.
+    return KeyedCommand.isOne(command) ? page.thenApply(KeyedCommand.Status.FIRST::with) : page;
   }
 
   /** A range read or a count, which visits the owners in the order of the keys. */

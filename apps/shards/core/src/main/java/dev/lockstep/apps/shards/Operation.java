@@ -1,5 +1,7 @@
 package dev.lockstep.apps.shards;
 
+import dev.lockstep.api.ExecutionRule;
+import dev.lockstep.api.MessageContext;
 import dev.lockstep.services.command.ByteWriter;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -52,7 +54,17 @@ enum Operation {
   /** Answers what {@link LoadSampler} has seen. */
   LOAD(Access.DIRECT),
   /** A range. Answers i64 its size. */
-  BYTES(Access.DIRECT);
+  BYTES(Access.DIRECT),
+
+  /** A range. Answers the group's claim and as {@link #HANDOVERS}, or {@link Wire#NOT_HERE}. */
+  TENURE(Access.READ),
+  /** A range. Answers its recent {@link Handovers}. */
+  HANDOVERS(Access.READ),
+  /**
+   * i64 epoch, bytes command. As {@link #CALL} if the group owns the keys in that epoch. No claim
+   * follows {@link Wire#NOT_HERE}, so a key table always has room for that reply.
+   */
+  CALL_IN_TENURE(Access.READ);
 
   /** How an operation is called, and by whom. */
   enum Access {
@@ -92,6 +104,13 @@ enum Operation {
     }
     int code = command[MAGIC.length] & 0xff;
     return code < ALL.length ? ALL[code] : null;
+  }
+
+  /** The same, unless the group's rules do not have the operation yet. */
+  static @Nullable Operation of(byte[] command, MessageContext context) {
+    Operation operation = of(command);
+    boolean isNew = operation != null && operation.compareTo(TENURE) >= 0;
+    return isNew && !ExecutionRule.SHARD_TENURES.holdsIn(context) ? null : operation;
   }
 
   static byte[] argument(byte[] command) {

@@ -1,6 +1,8 @@
 package dev.lockstep.apps.shards;
 
 import dev.lockstep.api.Attesting;
+import dev.lockstep.api.ExecutionRule;
+import dev.lockstep.api.MessageContext;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.services.command.ByteReader;
@@ -52,6 +54,7 @@ final class Ownership {
   /** By source, because a source has one plan at a time. */
   private final SortedMap<String, Expected> expected = new TreeMap<>();
 
+  private final Handovers handovers = new Handovers();
   private RangeMap map = RangeMap.UNKNOWN;
   private long lastPlanEpoch;
   private @Nullable Move outgoing;
@@ -104,6 +107,16 @@ final class Ownership {
     map = RangeMap.of(name(), 1);
   }
 
+  List<Claim> handovers(KeyRange keys, MessageContext context) {
+    return handovers.recent(keys, context.timestampMicros());
+  }
+
+  private void noteHandover(Claim claim, MessageContext context) {
+    if (ExecutionRule.SHARD_TENURES.holdsIn(context)) {
+      handovers.add(claim, context.timestampMicros());
+    }
+  }
+
   /** Returns null if the group owns all these keys. */
   @Nullable Claim redirect(KeyRange keys) {
     return membership.identity().hasJoined() ? map.firstForeign(keys, name()) : map.claims().get(0);
@@ -138,7 +151,7 @@ final class Ownership {
   }
 
   /** Gives up the next slice of the plan. Returns null if none is left. */
-  @Nullable Move seal(Move plan) throws RefusedException {
+  @Nullable Move seal(Move plan, MessageContext context) throws RefusedException {
     KeyRange rest = unsealed;
     if (!plan.equals(outgoing) || rest == null) {
       return null;
@@ -154,6 +167,7 @@ final class Ownership {
     Move slice = plan.on(export.range());
     // The data is safe before the service is asked to remove it, in case that throws halfway.
     sealed.put(slice, new Sealed(export.data()));
+    map.within(slice.range()).forEach(ended -> noteHandover(ended.on(plan.range()), context));
     map = map.with(slice.claim());
     unsealed = rest.after(slice.range());
     service.removeRange(slice.range());
@@ -244,7 +258,7 @@ final class Ownership {
   }
 
   /** Never refused for the quota, because nobody else can serve a sealed slice. */
-  void adopt(Move slice, byte[] data, String note) throws RefusedException {
+  void adopt(Move slice, byte[] data, String note, MessageContext context) throws RefusedException {
     if (hasAdopted(slice)) {
       return;
     }
@@ -266,6 +280,7 @@ final class Ownership {
       throw Wire.refusal("its service cannot import the slice; do both groups run the same one?");
     }
     map = map.with(slice.claim());
+    noteHandover(new Claim(awaited.plan().range(), slice.source(), slice.epoch()), context);
     long left = Math.max(0, awaited.reservedBytes() - service.bytesIn(slice.range()));
     setExpected(new Expected(awaited.plan(), left));
   }
@@ -275,7 +290,8 @@ final class Ownership {
   }
 
   /** Takes a new map, deletes the data that it gives to others, and cancels all plans. */
-  void rewrite(Rewrite rewrite, long nowMicros) throws RefusedException {
+  void rewrite(Rewrite rewrite, MessageContext context) throws RefusedException {
+    long nowMicros = context.timestampMicros();
     Wire.require(
         rewrite.expected().equals(map.digest()), "its map has changed; run the command again");
     for (Move slice : rewrite.discarded()) {
@@ -287,6 +303,19 @@ final class Ownership {
     // A group that is not reconciled may know epochs that this one has forgotten, and would attest
     // the adoption of any slice below them.
     lastPlanEpoch = Math.max(lastPlanEpoch, nowMicros);
+    for (Claim old : map.claims()) {
+      if (old.group().equals(name()) && !rewrite.map().within(old.range()).equals(List.of(old))) {
+        noteHandover(old, context);
+      }
+    }
+    // Keys may come here from a restored group, or leave a restored one before its next write.
+    long floor =
+        Math.max(
+            context.batch().numberFloor(),
+            ExecutionRule.RECONCILED_NUMBERS.holdsIn(context) ? nowMicros : 0);
+    if (floor > 0) {
+      service.raiseNumbers(floor);
+    }
     map = rewrite.map();
     for (Claim claim : map.claims()) {
       if (!claim.group().equals(name())) {
@@ -312,6 +341,7 @@ final class Ownership {
         });
     Wire.list(
         out, expected.values(), (each, to) -> each.plan().writeTo(to.i64(each.reservedBytes())));
+    handovers.writeTo(out);
   }
 
   /** Call it after the service has restored its own state. */
@@ -330,6 +360,7 @@ final class Ownership {
       Move plan = Move.read(in);
       expected.put(plan.source(), new Expected(plan, reserved));
     }
+    handovers.restore(in);
     service.setReservedBytes(reservedBytes());
   }
 }

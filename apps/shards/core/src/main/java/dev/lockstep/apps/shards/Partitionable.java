@@ -61,6 +61,12 @@ public interface Partitionable extends Service {
   default void setReservedBytes(long bytes) {}
 
   /**
+   * A group of the store was restored. From now on, the numbers that clients keep, such as
+   * versions, must exceed the floor. A slice must pass that on to its target.
+   */
+  default void raiseNumbers(long floor) {}
+
+  /**
    * The data of the start of a range.
    *
    * @param range begins with the range that was asked for, and lies within it

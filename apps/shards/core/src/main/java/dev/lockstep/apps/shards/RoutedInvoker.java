@@ -2,16 +2,22 @@ package dev.lockstep.apps.shards;
 
 import dev.lockstep.api.Invoker;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /** The four forms of a call, on one function. */
 @NullMarked
-record RoutedInvoker(Route route) implements Invoker {
+record RoutedInvoker(Route route, BooleanSupplier keepsKeys) implements Invoker {
   /** Starts a call. */
   @FunctionalInterface
   interface Route {
     /** A blocking call is not refused as BUSY, because the caller's threads bound their number. */
     CompletableFuture<byte[]> invoke(byte[] command, boolean ordered, boolean blocking);
+  }
+
+  @Override
+  public boolean keepsIdempotencyKeys() {
+    return keepsKeys.getAsBoolean();
   }
 
   @Override

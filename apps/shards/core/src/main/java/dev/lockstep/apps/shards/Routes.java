@@ -1,5 +1,6 @@
 package dev.lockstep.apps.shards;
 
+import dev.lockstep.api.ExecutionRule;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,19 @@ final class Routes {
 
   @Nullable Link link(String group) {
     return links.get(group);
+  }
+
+  /** Whether all groups are known to record their handovers. The others are asked for news. */
+  boolean haveTenures() {
+    List<Link> older =
+        links.values().stream()
+            .filter(
+                link ->
+                    !ExecutionRule.SHARD_TENURES.holdsUnder(
+                        link.group.proxy().view().rulesVersion()))
+            .toList();
+    older.forEach(Link::probe);
+    return older.isEmpty();
   }
 
   synchronized void learn(Claim claim, String formerOwner) {

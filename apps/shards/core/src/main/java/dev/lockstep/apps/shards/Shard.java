@@ -119,7 +119,7 @@ public sealed class Shard
   }
 
   private byte[] execute(byte[] command, MessageContext context, boolean ordered) {
-    Operation operation = Operation.of(command);
+    Operation operation = Operation.of(command, context);
     if (operation == null) {
       return service.keysOf(command) == null
           ? forward(command, context, ordered)
@@ -135,14 +135,18 @@ public sealed class Shard
       ByteReader in = new ByteReader(argument);
       Wire.require(
           ordered || operation.access() == Operation.Access.READ, "the operation must be ordered");
-      if (operation.access() == Operation.Access.MANAGERS) {
-        configure(operation, in, context.client(), context.timestampMicros());
+      if (operation == Operation.CALL_IN_TENURE) {
+        return callInTenure(in.i64(), Wire.last(in, Shard::bytes), context, ordered);
+      } else if (operation == Operation.TENURE) {
+        return tenure(Wire.last(in, KeyRange::read), context);
+      } else if (operation.access() == Operation.Access.MANAGERS) {
+        configure(operation, in, context);
       } else {
         Wire.require(
             operation.access() != Operation.Access.MOVER
                 || context.client().equals(membership.identity().mover()),
             "this client may not move ranges; 'lockstep shards init' appoints the one that may");
-        step(operation, in, reply, context.timestampMicros());
+        step(operation, in, reply, context);
       }
       publish();
       return reply.toByteArray();
@@ -163,6 +167,26 @@ public sealed class Shard
     return Wire.reply(Wire.OK, forward(command, context, ordered));
   }
 
+  private byte[] callInTenure(long epoch, byte[] command, MessageContext context, boolean ordered) {
+    KeyRange keys = service.keysOf(command);
+    return keys == null
+            || (ownership.redirect(keys) == null
+                && ownership.map().claimOfStart(keys).epoch() == epoch)
+        ? call(command, context, ordered)
+        : new byte[] {Wire.NOT_HERE};
+  }
+
+  private byte[] tenure(KeyRange keys, MessageContext context) {
+    Claim elsewhere = ownership.redirect(keys);
+    if (elsewhere != null) {
+      return Wire.reply(Wire.NOT_HERE, Wire.encode(elsewhere::writeTo));
+    }
+    ByteWriter reply = new ByteWriter().u8(Wire.OK);
+    ownership.map().claimOfStart(keys).writeTo(reply);
+    Wire.list(reply, ownership.handovers(keys, context), Claim::writeTo);
+    return reply.toByteArray();
+  }
+
   private byte[] forward(byte[] command, MessageContext context, boolean ordered) {
     byte[] reply =
         ordered
@@ -171,8 +195,9 @@ public sealed class Shard
     return reply == null ? new byte[0] : reply;
   }
 
-  private void step(Operation operation, ByteReader in, ByteWriter reply, long now)
+  private void step(Operation operation, ByteReader in, ByteWriter reply, MessageContext context)
       throws RefusedException {
+    long now = context.timestampMicros();
     switch (operation) {
       case STATUS -> {
         in.end();
@@ -183,15 +208,19 @@ public sealed class Shard
               reply,
               ownership.dataOf(Wire.last(in, Move::read)),
               (data, out) -> out.bytes(data.array()));
+      case HANDOVERS ->
+          Wire.list(
+              reply, ownership.handovers(Wire.last(in, KeyRange::read), context), Claim::writeTo);
       case VIEWS -> membership.updateViews(Wire.name(in), Wire.last(in, Shard::bytes));
       case EXPECT -> ownership.expect(Move.read(in), Wire.last(in, ByteReader::i64), now);
       case RELEASE -> ownership.release(Wire.last(in, Move::read));
       case PLAN -> ownership.plan(Wire.last(in, Move::read), now);
-      case SEAL -> Wire.optional(reply, ownership.seal(Wire.last(in, Move::read)), Move::writeTo);
+      case SEAL ->
+          Wire.optional(reply, ownership.seal(Wire.last(in, Move::read), context), Move::writeTo);
       case CANCEL -> reply.flag(ownership.cancel(Wire.last(in, Move::read)));
       case ADOPT -> {
         ownership.adopt(
-            Move.read(in), in.bytes(MAX_SLICE_BYTES), Wire.last(in, Membership::readNote));
+            Move.read(in), in.bytes(MAX_SLICE_BYTES), Wire.last(in, Membership::readNote), context);
         reply.flag(ownership.isOverQuota());
       }
       case DROP -> ownership.drop(Move.read(in), Wire.last(in, Membership::readNote));
@@ -203,8 +232,9 @@ public sealed class Shard
     return in.bytes(Wire.ANY);
   }
 
-  private void configure(Operation operation, ByteReader command, UUID caller, long now)
+  private void configure(Operation operation, ByteReader command, MessageContext context)
       throws RefusedException {
+    UUID caller = context.client();
     Identity self = membership.identity();
     byte[] fields = bytes(command);
     Wire.require(
@@ -225,7 +255,7 @@ public sealed class Shard
       case INTRODUCE -> membership.introduce(Wire.name(in), Wire.last(in, Shard::bytes));
       case REWRITE -> {
         generation = in.string(Wire.ANY);
-        ownership.rewrite(Wire.last(in, Rewrite::read), now);
+        ownership.rewrite(Wire.last(in, Rewrite::read), context);
       }
       default -> in.end();
     }
@@ -343,11 +373,26 @@ public sealed class Shard
       return serviceMayUseReserve(command);
     }
     return switch (operation) {
-      case CALL -> serviceMayUseReserve(Operation.argument(command));
-      case STATUS, FETCH, JOIN, APPOINT, INTRODUCE, REWRITE, VIEWS -> true;
+      case CALL, CALL_IN_TENURE -> serviceMayUseReserve(serviceCommand(command));
+      case STATUS, FETCH, TENURE, HANDOVERS, JOIN, APPOINT, INTRODUCE, REWRITE, VIEWS -> true;
       case RELEASE, PLAN, SEAL, CANCEL, DROP -> true;
       case EXPECT, ADOPT, ATTEST_SEALED, ATTEST_ADOPTED, ATTEST_READY, LOAD, BYTES -> false;
     };
+  }
+
+  /** Of a call; empty if that is malformed. */
+  private static byte[] serviceCommand(byte[] call) {
+    if (Operation.of(call) == Operation.CALL) {
+      return Operation.argument(call);
+    }
+    byte[] command =
+        argumentOrNull(
+            call,
+            in -> {
+              in.i64();
+              return bytes(in);
+            });
+    return command == null ? new byte[0] : command;
   }
 
   private boolean serviceMayUseReserve(byte[] command) {
@@ -421,9 +466,11 @@ public sealed class Shard
     @Override
     public boolean isValid(UUID client, byte[] command) {
       Operation operation = Operation.of(command);
-      return (operation != null && operation != Operation.CALL)
+      return (operation != null
+              && operation != Operation.CALL
+              && operation != Operation.CALL_IN_TENURE)
           || ((RequestVerifier) inner())
-              .isValid(client, operation == null ? command : Operation.argument(command));
+              .isValid(client, operation == null ? command : serviceCommand(command));
     }
   }
 }

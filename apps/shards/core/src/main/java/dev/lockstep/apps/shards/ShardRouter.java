@@ -4,6 +4,7 @@ import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.InvocationException.Outcome;
 import dev.lockstep.api.InvocationTimeoutException;
 import dev.lockstep.api.Invoker;
+import dev.lockstep.api.KeyedCommand;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.services.command.RefusedException;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends each command to the group that owns its keys. It follows redirects, waits for slices in
  * transit, and asks the other groups when one is silent. A command is sent again only if it is a
- * read or was certainly not executed. Safe for any number of threads.
+ * read, has an idempotency key, or was certainly not executed. Safe for any number of threads.
  *
  * <p>A call for a key waits for this router's earlier asynchronous ordered calls for the same key.
  * Other concurrent calls may be executed in any order.
@@ -84,7 +85,12 @@ public final class ShardRouter implements AutoCloseable {
   public Invoker forKey(byte[] key) {
     KeyRange keys = KeyRange.only(key.clone());
     return new RoutedInvoker(
-        (command, ordered, blocking) -> invoke(keys, command, ordered, blocking));
+        (command, ordered, blocking) -> invoke(keys, command, ordered, blocking),
+        this::keepsIdempotencyKeys);
+  }
+
+  boolean keepsIdempotencyKeys() {
+    return routes.haveTenures();
   }
 
   /**
@@ -143,6 +149,10 @@ public final class ShardRouter implements AutoCloseable {
     private long startedAt = System.nanoTime();
     private long pauseMillis = 1;
     private Duration readTimeout = FIRST_READ_TIMEOUT;
+
+    // Of a keyed command, which first looks up the tenure of its key.
+    private boolean ordersLookup;
+    private long endedEpoch;
 
     Call(KeyRange keys, Function<KeyRange, byte[]> command, boolean ordered, boolean blocking) {
       this.keys = keys;
@@ -209,19 +219,24 @@ public final class ShardRouter implements AutoCloseable {
 
     private void send(Routes.Link link, KeyRange part, Duration left) {
       try {
-        byte[] wrapped = Operation.CALL.with(command.apply(part));
+        byte[] own = command.apply(part);
+        boolean isKeyed = ordered && KeyedCommand.isOne(own);
+        boolean isRead = !ordered || (isKeyed && !ordersLookup);
+        byte[] wrapped = isKeyed ? KeyedAttempt.lookup(part) : Operation.CALL.with(own);
         ServiceProxy proxy = link.group().proxy();
         // A read gives up early, because its group may have been drained and stopped.
         Duration limit = left.compareTo(readTimeout) < 0 ? left.plusMillis(1) : readTimeout;
-        (ordered
-                ? proxy.invokeOrderedAsync(wrapped)
-                : proxy.withTimeout(limit).invokeUnorderedAsync(wrapped))
+        (isRead
+                ? proxy.withTimeout(limit).invokeUnorderedAsync(wrapped)
+                : proxy.invokeOrderedAsync(wrapped))
             .whenComplete(
                 (reply, failure) -> {
-                  if (failure == null) {
-                    onReply(link, part, reply);
+                  if (failure != null) {
+                    onFailure(link, Futures.unwrap(failure), isRead);
+                  } else if (isKeyed && (reply.length == 0 || reply[0] == Wire.OK)) {
+                    onTenure(link, own, reply);
                   } else {
-                    onFailure(link, Futures.unwrap(failure));
+                    onReply(link, part, reply);
                   }
                 });
       } catch (RuntimeException e) {
@@ -229,8 +244,52 @@ public final class ShardRouter implements AutoCloseable {
       }
     }
 
-    private void onFailure(Routes.Link link, RuntimeException failure) {
-      if (!ordered && failure instanceof InvocationTimeoutException) {
+    private void onTenure(Routes.Link link, byte[] keyed, byte[] reply) {
+      link.heard();
+      try {
+        offer(
+            link,
+            Wire.results(
+                link.group().name(), reply, in -> new KeyedAttempt(groups, keys, keyed, in)));
+      } catch (RuntimeException e) {
+        fail(e);
+      }
+    }
+
+    private void offer(Routes.Link link, KeyedAttempt attempt) {
+      if (attempt.epoch() <= endedEpoch) {
+        fail(misrouted());
+      } else if (attempt.needsOtherGroups() && !ordersLookup) {
+        ordersLookup = true; // the time of an idle group stands still, so its handovers never age
+        attempt();
+      } else {
+        attempt
+            .run()
+            .whenComplete(
+                (reply, failure) -> {
+                  if (failure != null) {
+                    onFailure(link, Futures.unwrap(failure), false);
+                  } else if (reply.isPresent()) {
+                    succeed(keys, reply.get());
+                  } else {
+                    endedEpoch = attempt.epoch();
+                    attempt();
+                  }
+                });
+      }
+    }
+
+    private ShardException misrouted() {
+      return new ShardException("the command touches keys other than those it was routed by");
+    }
+
+    private void succeed(KeyRange part, byte[] reply) {
+      finish();
+      result.complete(new Part(part, new Bytes(reply)));
+    }
+
+    private void onFailure(Routes.Link link, RuntimeException failure, boolean isRead) {
+      if (isRead && failure instanceof InvocationTimeoutException) {
         readTimeout = readTimeout.multipliedBy(2);
         pause(link.group().name(), false);
       } else if (failure instanceof InvocationException e && e.outcome() == Outcome.BUSY) {
@@ -243,8 +302,7 @@ public final class ShardRouter implements AutoCloseable {
     private void onReply(Routes.Link link, KeyRange part, byte[] reply) {
       link.heard();
       if (reply.length == 0 || reply[0] == Wire.OK) { // empty if the service threw
-        finish();
-        result.complete(new Part(part, new Bytes(reply.length == 0 ? reply : Wire.rest(reply))));
+        succeed(part, reply.length == 0 ? reply : Wire.rest(reply));
         return;
       }
       String asked = link.group().name();
@@ -262,7 +320,7 @@ public final class ShardRouter implements AutoCloseable {
       routes.learn(claim, asked);
       RangeMap map = routes.map();
       if (claim.range().intersection(part) == null) {
-        fail(new ShardException("the command touches keys other than those it was routed by"));
+        fail(misrouted());
       } else if (map.ownerOfStart(keys).equals(asked) && map.firstPart(keys).equals(part)) {
         // The group's claim is older than the client's, so the slice is still in transit. If the
         // client has no claim at all, it has only guessed the group.

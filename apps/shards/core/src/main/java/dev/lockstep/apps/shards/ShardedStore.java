@@ -27,7 +27,7 @@ public final class ShardedStore implements AutoCloseable {
   /** Takes over the router. */
   public ShardedStore(ShardRouter router) {
     this.router = router;
-    invoker = new RoutedInvoker(new KeyValueRoute(router));
+    invoker = new RoutedInvoker(new KeyValueRoute(router), router::keepsIdempotencyKeys);
     store = new KeyValueStore(invoker);
   }
 
@@ -44,6 +44,11 @@ public final class ShardedStore implements AutoCloseable {
   /** Lets code that is written for a {@link KeyValueStore} use this store, except for its quota. */
   public Invoker invoker() {
     return invoker;
+  }
+
+  /** As {@link Invoker#withIdempotencyKey}: a store for one write, which is safe to repeat. */
+  public KeyValueStore withIdempotencyKey(String key) {
+    return new KeyValueStore(invoker.withIdempotencyKey(key));
   }
 
   /** As {@link KeyValueStore#get}. */

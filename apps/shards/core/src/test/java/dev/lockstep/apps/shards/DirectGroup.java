@@ -119,6 +119,10 @@ final class DirectGroup {
     }
   }
 
+  static void pass(Duration time) {
+    CLOCK.advance(time);
+  }
+
   byte[] trust() {
     return Trust.of(cluster, List.of()).encode();
   }
@@ -169,7 +173,8 @@ final class DirectGroup {
                 throw new Redirect(Wire.results(name, reply, Claim::read));
               }
               return CompletableFuture.completedFuture(Wire.rest(reply));
-            }));
+            },
+            () -> false));
   }
 
   boolean serves(String key) {

@@ -83,6 +83,12 @@ final class LocalStore implements AutoCloseable {
     return clients.get(clients.size() - 1);
   }
 
+  /** A new router on the proxies of {@link #admin}. */
+  ShardedStore clientAsAdmin() {
+    clients.add(new ShardedStore(new ShardRouter(admin, TIMEOUT)));
+    return clients.get(clients.size() - 1);
+  }
+
   Mover mover() {
     return new Mover(admin, (step, move, bytes) -> {});
   }

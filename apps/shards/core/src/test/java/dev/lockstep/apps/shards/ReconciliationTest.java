@@ -5,7 +5,10 @@ import static dev.lockstep.apps.shards.Fixtures.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.api.MessageContext;
 import dev.lockstep.apps.shards.DirectGroup.Parcel;
+import dev.lockstep.testkit.TestContexts;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -238,5 +241,66 @@ class ReconciliationTest {
     a.move(b, range("m", null));
     assertThatThrownBy(() -> a.approved(Operation.REWRITE, out -> stale.writeTo(out.text(""))))
         .hasMessageContaining("has changed");
+  }
+
+  @Test
+  void aDiscardedVersionIsNotGivenOutAgainByAnyGroup() {
+    store.put("m", "kept");
+    byte[] backup = a.snapshot();
+    long discarded = a.store().put(bytes("m"), bytes("discarded"));
+    a.restore(backup);
+    store.reconcile();
+    a.move(b, range("m", null));
+    assertThat(b.store().put(bytes("m"), bytes("new"))).isGreaterThan(discarded);
+  }
+
+  @Test
+  void theGroupThatTakesARangeBackCountsAboveItsDiscardedVersions() {
+    store.put("m", "kept");
+    byte[] backup = b.snapshot();
+    b.adopt(a.seal(a.plan(b, range("m", "n"))));
+    long discarded = b.store().put(bytes("m"), bytes("discarded"));
+    b.restore(backup);
+    store.reconcile();
+    assertThat(store.owner("m").store().put(bytes("m"), bytes("new"))).isGreaterThan(discarded);
+  }
+
+  @Test
+  void handoversOutlastARestartAndEndAfterFifteenMinutes() {
+    a.move(b, range("m", null));
+    byte[] backup = a.snapshot();
+    a.restore(backup);
+    store.reconcile();
+    a.restart();
+    b.restart();
+    assertThat(handovers(a, "m")).containsExactly("a 1");
+    assertThat(handovers(b, "m")).contains("a 2");
+    assertThat(handovers(b, "c")).isEmpty();
+    DirectGroup.pass(Duration.ofMinutes(16));
+    assertThat(handovers(a, "m")).isEmpty();
+  }
+
+  @Test
+  void earlierRulesKnowNoHandovers() {
+    MessageContext.BatchContext batch = new MessageContext.BatchContext(1, 0, 0, 1L << 60, 0);
+    MessageContext earlier =
+        new MessageContext(batch.withRulesVersion(4), TestContexts.CLIENT, 1, 1, 0);
+    a.shard.executeOrdered(Operation.SEAL.with(a.plan(b, range("m", null))::writeTo), earlier);
+    assertThat(a.serves("m")).isFalse();
+    assertThat(handovers(a, "m")).isEmpty();
+    byte[] query = Operation.HANDOVERS.with(range("m", null)::writeTo);
+    assertThat(a.shard.executeOrdered(query, earlier))
+        .isEqualTo(a.data.executeOrdered(query, earlier));
+  }
+
+  private static List<String> handovers(DirectGroup group, String key) {
+    return group
+        .call(
+            Operation.HANDOVERS,
+            KeyRange.only(bytes(key))::writeTo,
+            in -> Wire.list(in, Claim::read))
+        .stream()
+        .map(claim -> claim.group() + " " + claim.epoch())
+        .toList();
   }
 }

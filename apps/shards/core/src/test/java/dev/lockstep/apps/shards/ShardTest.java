@@ -295,7 +295,8 @@ class ShardTest {
             new RoutedInvoker(
                 (command, ordered, blocking) ->
                     CompletableFuture.completedFuture(
-                        a.shard.executeOrdered(command, new TestContexts().ordered()))));
+                        a.shard.executeOrdered(command, new TestContexts().ordered())),
+                () -> false));
     assertThatThrownBy(() -> plain.put(bytes("k"), bytes("v"))).hasMessageContaining("is a shard");
     assertThat(new DirectGroup("d").serves("k")).isFalse();
     assertThatThrownBy(() -> Shard.around(Services.create("map")))

@@ -12,6 +12,7 @@ import dev.lockstep.services.kv.Expectation;
 import dev.lockstep.services.kv.KeyValueStore;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -186,5 +187,39 @@ class ShardedStoreTest {
     assertThat(store.client(Duration.ofSeconds(30), "a", "b").get(bytes("m"))).isPresent();
     assertThat(client.count(Optional.empty(), Optional.empty())).isEqualTo(26);
     assertThat(store.mover().resume()).isTrue();
+  }
+
+  /** Each attempt comes from a new router with the same identities. */
+  private long keyedPut(String idempotencyKey, String value) {
+    return store.clientAsAdmin().withIdempotencyKey(idempotencyKey).put(bytes("m"), bytes(value));
+  }
+
+  @Test
+  void aKeyedCommandRunsOnceWhereverItsRangeMoves() {
+    List<Long> versions = new ArrayList<>();
+    for (String target : List.of("b", "a", "b")) {
+      versions.add(keyedPut("put-" + versions.size(), "first"));
+      long later = client.put(bytes("m"), bytes("later"));
+      store.mover().move(range("k", "p"), target);
+      for (int i = 0; i < versions.size(); i++) {
+        assertThat(keyedPut("put-" + i, "first")).isEqualTo(versions.get(i));
+      }
+      assertThat(client.get(bytes("m")).orElseThrow().version()).isEqualTo(later);
+    }
+    assertThatThrownBy(() -> keyedPut("put-1", "other")).hasMessageContaining("another command");
+  }
+
+  @Test
+  void keyedCommandsRunOnceWhileTheirRangeMoves() {
+    CompletableFuture<Void> moves =
+        CompletableFuture.runAsync(
+            () -> List.of("b", "a", "b").forEach(to -> store.mover().move(range("m", "n"), to)));
+    for (int i = 0; !moves.isDone(); i++) {
+      KeyValueStore keyed = client.withIdempotencyKey("put-" + i);
+      long version = keyed.put(bytes("m"), bytes("v"));
+      assertThat(keyed.put(bytes("m"), bytes("v"))).isEqualTo(version);
+      assertThat(client.get(bytes("m")).orElseThrow().version()).isEqualTo(version);
+    }
+    moves.join();
   }
 }
