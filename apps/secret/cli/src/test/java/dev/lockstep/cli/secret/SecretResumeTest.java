@@ -24,12 +24,17 @@ class SecretResumeTest extends GroupTest {
         });
     group.ok("backup @g/replica-0 @unvouched --no-vouchers");
     group.ok("backup @g/replica-0 @vouched");
+    Files.writeString(group.path("value"), "v");
+    assertThat(group.ok("secret put @g key @value")).contains("version 1 ");
     loseData(0, 1, 2, 3);
     restore("@vouched", "");
     assertThat(group.ok("secret resume @g")).contains("can be read");
+    group.ok("secret put @g key @value");
+    group.refused("secret put @g key @value --if-version 1");
+    assertThat(group.ok("secret get @g key")).contains("v");
 
     loseData(0, 1, 2, 3);
-    restore("@unvouched", "");
+    restore("@unvouched", "--accept-unvouched");
     assertThat(group.refused("secret resume @g")).contains("--compare-with");
     assertThat(group.ok("secret resume @g --accept-unvouched")).contains("can be read");
   }

@@ -3,6 +3,7 @@ package dev.lockstep.apps.secret;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.apps.secret.SecretException.Reason;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.Generations;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.View;
@@ -349,7 +350,9 @@ public final class SecretClient {
       SecretInfo before, byte[] value, List<UUID> readers, int threshold, Purpose purpose) {
     boolean isReshare = purpose == Purpose.RESHARE;
     String name = before.name();
-    long version = before.version() + 1;
+    // The ciphertexts are bound to the version, so the writer must know what the group will count.
+    long floor = Generations.numberFloor(proxy.trust().domains(), Long.MAX_VALUE);
+    long version = Math.max(before.version(), floor) + 1;
     View view = proxy.view();
     if (view.mode() != View.Mode.BYZANTINE) {
       throw new SecretException(name, Reason.UNSAFE_GROUP);

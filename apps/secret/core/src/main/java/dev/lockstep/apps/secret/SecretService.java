@@ -235,7 +235,13 @@ public final class SecretService extends StoredQuotaService
                 List.of(client),
                 List.of())
             : owned(name, client);
-    require(version == before.version() + 1, name, Reason.CHANGED);
+    long next = context.nextNumber(before.version());
+    if (version != next && version == before.version() + 1) {
+      throw new RefusedException(
+          Status.MALFORMED,
+          "After a restore, the first write of each secret needs a client of release 0.7 or later.");
+    }
+    require(version == next, name, Reason.CHANGED);
     if (SecretRule.GUARDED_THRESHOLDS.holdsUnder(context.serviceVersion())) {
       checkWrite(before, isFree, intent, envelope, client);
     }
@@ -328,8 +334,9 @@ public final class SecretService extends StoredQuotaService
       throws RefusedException {
     String name = info.name();
     long version =
-        info.version()
-            + (SecretRule.COUNTED_DELETIONS.holdsUnder(context.serviceVersion()) ? 1 : 0);
+        SecretRule.COUNTED_DELETIONS.holdsUnder(context.serviceVersion())
+            ? context.nextNumber(info.version())
+            : info.version();
     changeInSteps(
         0,
         () -> {

@@ -62,4 +62,21 @@ class SecondVersionTest {
     page.i32(); // the format, the status and two flags
     assertThat(Event.read(new ByteReader(page.bytes(100))).kind()).isEqualTo(Event.Kind.PUT);
   }
+
+  @Test
+  void noVersionOfADiscardedHistoryIsGivenOutAgain() {
+    contexts.upgrade(service, 2);
+    assertThat(put(1, 2)).isTrue();
+    contexts.restored();
+    assertThat(put(2, 2)).isFalse();
+    long first = contexts.unordered().nextNumber(1);
+    assertThat(put(first, 2)).isTrue();
+    assertThat(put(first + 1, 2)).isTrue();
+
+    contexts.restored();
+    long deleted = contexts.unordered().nextNumber(first + 1);
+    order(DirectSecrets.command(Operation.DELETE));
+    assertThat(put(deleted, 2)).isFalse();
+    assertThat(put(deleted + 1, 2)).isTrue();
+  }
 }
