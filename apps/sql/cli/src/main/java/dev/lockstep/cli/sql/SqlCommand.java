@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
       DownCommand.class,
       SqlReplicaCommand.class,
       SqlSkipCommand.class,
+      SqlRaiseSequencesCommand.class,
       SqlBenchCommand.class,
       SqlEvaluateCommand.class
     })

@@ -74,6 +74,12 @@ final class SqlGroup implements GroupExtension, NodeProcesses {
   }
 
   @Override
+  public List<String> restoreWarnings() {
+    return List.of(
+        "Sequences, serial and identity columns give no value until 'lockstep sql raise-sequences' has run.");
+  }
+
+  @Override
   public int startSeconds() {
     return START_SECONDS;
   }

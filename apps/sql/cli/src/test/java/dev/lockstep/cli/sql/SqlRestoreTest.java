@@ -58,6 +58,10 @@ class SqlRestoreTest {
       processes.startAll();
       processes.awaitHealth(() -> false);
 
+      assertThat(Commands.run("sql", "shell", shop, "-e", "insert into t (v) values (3)").err())
+          .contains("lockstep sql raise-sequences");
+      run("sql", "raise-sequences", shop, "--by", "10");
+      run("sql", "raise-sequences", shop, "--by", "10");
       assertThat(
               run(
                   "sql",
@@ -66,7 +70,7 @@ class SqlRestoreTest {
                   "--json",
                   "-e",
                   "insert into t (v) values (3); select sum(id * v) + 1000 from t"))
-          .contains("1014");
+          .contains("1044");
     }
   }
 }

@@ -328,7 +328,7 @@ final class ReplicatedSession implements SqlSession {
   /** A transaction of one step. */
   private StepResult now(SqlStep step, long deadline) throws SQLException {
     String sql = SingleSteps.mayRead(step) ? step.statements().get(0).sql() : null;
-    if (!usesCommittee() || ExportRequest.SEQUENCES.equals(sql)) {
+    if (!usesCommittee() || ExportRequest.isOfSequences(sql)) {
       return ordered(step, deadline);
     }
     if (sql != null && !client.isWriter(sql)) {

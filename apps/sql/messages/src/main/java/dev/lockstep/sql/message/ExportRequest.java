@@ -1,11 +1,14 @@
 package dev.lockstep.sql.message;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The two queries with which a client reads a script of the whole database. Replicas under version
- * 2 of the SQL rules answer them with rows of a {@link Part}'s name and a text. To older replicas
- * they are ordinary queries, whose answer has one column.
+ * The queries with which a client reads a script of the database or its sequences. Replicas under
+ * version 2 of the SQL rules answer them with rows of a {@link Part}'s name and a text. To older
+ * replicas they are ordinary queries, whose answer has one column.
  */
 @NullMarked
 public final class ExportRequest {
@@ -14,6 +17,9 @@ public final class ExportRequest {
 
   /** With auto-commit: statements that put all sequences where they are now. */
   public static final String SEQUENCES = "VALUES ('lockstep export: sequences')";
+
+  private static final Pattern RAISE =
+      Pattern.compile("VALUES \\('lockstep export: sequences raised by ([1-9][0-9]{0,9})'\\)");
 
   /** What the text of a row is. */
   public enum Part {
@@ -26,4 +32,20 @@ public final class ExportRequest {
   }
 
   private ExportRequest() {}
+
+  /** With auto-commit: statements that skip values in the sequences which wait since a restore. */
+  public static String raise(int count) {
+    return "VALUES ('lockstep export: sequences raised by " + count + "')";
+  }
+
+  /** The count of a query of {@link #raise}; 0 for any other text. */
+  public static int raisedBy(String sql) {
+    Matcher raise = RAISE.matcher(sql);
+    return raise.matches() ? (int) Math.min(Integer.MAX_VALUE, Long.parseLong(raise.group(1))) : 0;
+  }
+
+  /** Whether it is one of the queries that must be ordered. */
+  public static boolean isOfSequences(@Nullable String sql) {
+    return sql != null && (SEQUENCES.equals(sql) || raisedBy(sql) > 0);
+  }
 }

@@ -45,6 +45,9 @@ final class Base {
   /** Its state ends before the number of advisory locks. */
   private static final int FORMAT_WITHOUT_LOCKS = 1;
 
+  /** Stands before a command with a number floor, where others have their length. */
+  private static final int FLOOR_FOLLOWS = -1;
+
   /** Between two lines about work that takes long. */
   private static final long NEWS_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -269,6 +272,10 @@ final class Base {
 
   private static void write(DataOutputStream out, Entry entry) throws IOException {
     MessageContext context = entry.context;
+    if (context.batch().numberFloor() != 0) {
+      out.writeInt(FLOOR_FOLLOWS);
+      out.writeLong(context.batch().numberFloor());
+    }
     out.writeInt(entry.command.length);
     out.write(entry.command);
     out.writeLong(context.client().getMostSignificantBits());
@@ -308,6 +315,11 @@ final class Base {
     List<Executed> log = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       int length = in.readInt();
+      long floor = 0;
+      if (length == FLOOR_FOLLOWS) {
+        floor = in.readLong();
+        length = in.readInt();
+      }
       if (length < 0 || length > 1 << 28) {
         throw new IOException("a command of the state is impossibly long");
       }
@@ -318,7 +330,8 @@ final class Base {
       int position = in.readInt();
       MessageContext.BatchContext batch =
           new MessageContext.BatchContext(
-              in.readLong(), in.readLong(), in.readInt(), in.readLong(), 0);
+                  in.readLong(), in.readLong(), in.readInt(), in.readLong(), 0)
+              .withNumberFloor(floor);
       MessageContext context = new MessageContext(batch, client, session, sequence, position);
       Entry entry = new Entry(command, context, in.readLong());
       log.add(

@@ -66,7 +66,7 @@ final class Export {
         step instanceof SqlStep.Checked checked && checked.step() instanceof SqlStep.Execute execute
             ? execute.statement().sql()
             : null;
-    return ExportRequest.NEXT.equals(sql) || ExportRequest.SEQUENCES.equals(sql) ? sql : null;
+    return ExportRequest.NEXT.equals(sql) || ExportRequest.isOfSequences(sql) ? sql : null;
   }
 
   StepResult answer(String request) throws SQLException, RefusedSql {
@@ -75,7 +75,10 @@ final class Export {
     if (next && role == TransactionRun.Role.READ_ONLY) {
       fill(page);
     } else if (!next && role == TransactionRun.Role.ORDERED) {
-      positions(database.sequences().states()).forEach(sql -> page.add(row(Part.STATEMENT, sql)));
+      int count = ExportRequest.raisedBy(request);
+      Sequences sequences = database.sequences();
+      positions(count == 0 ? sequences.states() : sequences.raised(count))
+          .forEach(sql -> page.add(row(Part.STATEMENT, sql)));
     } else {
       // With auto-commit the client then orders the query, which all replicas answer alike.
       throw Refusals.of("25006", "this part of an export needs another kind of transaction");

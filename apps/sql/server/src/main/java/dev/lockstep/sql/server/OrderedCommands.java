@@ -122,6 +122,9 @@ final class OrderedCommands {
     Base.Entry entry = earlier.entry();
     Outcomes.Name name = Outcomes.Name.of(state.commands + 1, entry);
     long now = entry.context().timestampMicros();
+    if (state.version2OrNull != null) {
+      state.version2OrNull.sequences.enter(entry.context().batch().numberFloor());
+    }
     try {
       SqlCommand command =
           decoder.decode(entry.command(), entry.context().instance(), state, members);

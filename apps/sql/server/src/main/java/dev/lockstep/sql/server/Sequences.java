@@ -30,14 +30,45 @@ final class Sequences implements Numbers {
   /**
    * By sequence, the position in the order of the definition that last made, renamed or moved it.
    * It is part of the name by which clients reserve, so that older reservations are not used.
+   * Positions count from the floor of the last restore, so a lower one shows that the sequence was
+   * not set since.
    */
   private final Map<String, Long> generations = new ConcurrentSkipListMap<>();
 
   private final Dialect dialect;
   private String lastTaken = "";
+  private long floor;
 
   Sequences(Dialect dialect) {
     this.dialect = dialect;
+  }
+
+  /** Before each ordered command, with the floor of its context. */
+  void enter(long numberFloor) {
+    floor = numberFloor;
+  }
+
+  /** Whether a discarded history may have given out its next values. A cycle repeats anyway. */
+  private boolean isHeld(String sequence) {
+    return Objects.requireNonNull(generations.get(sequence)) < floor && !state(sequence).cycle();
+  }
+
+  /** Where the sequences that wait since a restore would be after so many more values. */
+  Map<String, SequenceState> raised(int count) throws RefusedSql {
+    Map<String, SequenceState> raised = new TreeMap<>();
+    for (String name : states.keySet()) {
+      if (isHeld(name) && state(name).next() != null) {
+        SequenceState after = state(name).afterDrawing(count);
+        if (after == null || after.next() == null) {
+          throw Refusals.of(
+              "22023",
+              "sequence %s would have no value left after %d more; set it by hand, or skip fewer"
+                  .formatted(name, count));
+        }
+        raised.put(name, after);
+      }
+    }
+    return raised;
   }
 
   /** A copy, by name. */
@@ -95,6 +126,12 @@ final class Sequences implements Numbers {
     Long first = before.next();
     if (first == null) {
       throw exhausted(sequence);
+    } else if (isHeld(sequence)) {
+      throw Refusals.of(
+          "55000",
+          "the database was restored, so sequence "
+              + sequence
+              + " may have given out its next values before; run 'lockstep sql raise-sequences DIR --by N', or set it to a new value");
     }
     SequenceState after = before.afterDrawing(count);
     states.put(sequence, after == null ? before.exhausted() : after);
@@ -129,6 +166,9 @@ final class Sequences implements Numbers {
   /** A committed transaction has called {@code setval}. */
   void set(Map<String, SequenceState> moved) {
     moved.forEach(states::replace);
+    moved
+        .keySet()
+        .forEach(name -> generations.computeIfPresent(name, (any, old) -> Math.max(old, floor)));
   }
 
   /** Whether a sequence goes on as it would have from an earlier state. */
@@ -138,13 +178,24 @@ final class Sequences implements Numbers {
 
   /** Takes the sequences over from the engine after the definition at a position of the order. */
   void adopt(Map<String, SequenceState> now, long position) {
+    Map<String, SequenceState> held = states();
+    held.keySet().removeIf(name -> !isHeld(name));
     states.keySet().retainAll(now.keySet());
     generations.keySet().retainAll(now.keySet());
     now.forEach(
         (name, state) -> {
           SequenceState before = states.put(name, state);
           if (before == null || !before.continuesLike(state)) {
-            generations.put(name, position);
+            // Neither another name nor other limits raise a sequence.
+            boolean staysHeld =
+                held.entrySet().stream()
+                    .filter(
+                        old ->
+                            before == null
+                                ? !now.containsKey(old.getKey())
+                                : old.getKey().equals(name))
+                    .anyMatch(old -> Objects.equals(old.getValue().next(), state.next()));
+            generations.put(name, staysHeld ? position : floor + position);
           }
         });
   }

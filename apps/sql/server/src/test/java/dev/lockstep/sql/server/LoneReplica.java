@@ -45,6 +45,7 @@ final class LoneReplica implements AutoCloseable {
   final List<String> stops = new ArrayList<>();
 
   long clockMicros = 1_700_000_000_000_000L;
+  long numberFloor;
 
   LoneReplica(Engine engine, Path data, Set<String> skipped) throws SQLException {
     this.engine = engine;
@@ -84,7 +85,8 @@ final class LoneReplica implements AutoCloseable {
   SqlReply order(UUID client, SqlCommand command) throws RefusedException {
     long position = service.commandsDone() + 1;
     MessageContext.BatchContext batch =
-        new MessageContext.BatchContext(position, 0, 0, clockMicros + position, position);
+        new MessageContext.BatchContext(position, 0, 0, clockMicros + position, position)
+            .withNumberFloor(numberFloor);
     return SqlReply.decode(
         service.executeOrdered(
             command.encode(), new MessageContext(batch, client, 1, position, 0)));
