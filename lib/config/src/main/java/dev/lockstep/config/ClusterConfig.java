@@ -344,7 +344,7 @@ public record ClusterConfig(
     private X509Certificate authority;
     private boolean isOpen;
     private View.Managers managers;
-    private View.Managers managerOfKeys = View.Managers.NOBODY;
+    private View.Managers managerOfKeys;
 
     private Builder(String name) {
       this.name = name;
@@ -482,7 +482,10 @@ public record ClusterConfig(
       return this;
     }
 
-    /** The same for managers whose private keys are elsewhere. */
+    /**
+     * The same for managers whose private keys are elsewhere. With {@link View.Managers#NOBODY}
+     * only a restore can change or upgrade the group.
+     */
     public Builder managers(View.Managers others) {
       managers = others;
       return this;
@@ -504,6 +507,9 @@ public record ClusterConfig(
       Rule.require(
           authority != null || isOpen,
           "the group has no client authority; name one with clientAuthority(), or admit everybody with open()");
+      Rule.require(
+          managers != null || managerOfKeys != null,
+          "the group has no managers; name them with managers(keys, needed), or found a group that can neither change nor upgrade without a restore with managers(View.Managers.NOBODY)");
       byte[] id = new byte[ID_BYTES];
       new SecureRandom().nextBytes(id);
       return new ClusterConfig(

@@ -177,6 +177,7 @@ class FilesTest {
     ClusterConfig joined =
         ClusterConfig.builder("joined")
             .members(ClusterDirectory.members(files))
+            .managers(List.of(keys.manager()), 1)
             .clientAuthority(keys.authority().certificate())
             .build();
     ClusterDirectory made = ClusterDirectory.join(path(), joined, keys);

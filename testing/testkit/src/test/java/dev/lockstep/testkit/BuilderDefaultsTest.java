@@ -11,6 +11,7 @@ import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.services.map.MapListService;
 import java.io.IOException;
@@ -29,11 +30,14 @@ class BuilderDefaultsTest {
   @TempDir Path data;
 
   @Test
-  void aProgramMustChooseWhoIsAdmittedAndWhereTheDataIs() {
+  void aProgramMustChooseWhoIsAdmittedWhoManagesAndWhereTheDataIs() {
     ClusterConfig.Builder builder =
         ClusterConfig.builder("one").replica(keys.replicas().get(0), "127.0.0.1", 0, 0);
     assertThatThrownBy(builder::build).hasMessageContaining("no client authority");
-    assertThat(builder.open().build().isOpen()).isTrue();
+    assertThatThrownBy(builder.open()::build).hasMessageContaining("no managers");
+    ClusterConfig cluster = builder.managers(View.Managers.NOBODY).build();
+    assertThat(cluster.isOpen()).isTrue();
+    assertThat(cluster.managers().keys()).isEmpty();
     assertThatThrownBy(ReplicaSettings.builder(0)::build)
         .hasMessageContaining("no place for its data");
     assertThat(ReplicaSettings.builder(0).inMemory().build().data()).isEmpty();

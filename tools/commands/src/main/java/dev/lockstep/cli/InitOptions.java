@@ -139,8 +139,6 @@ public final class InitOptions extends PlacementOptions {
               }
               if (ownersManage()) {
                 builder.managers(Owner.asManagers(owners, builder.build().faults()));
-              } else {
-                builder.managers(List.of(keys.manager()), 1);
               }
             }));
   }
@@ -165,14 +163,10 @@ public final class InitOptions extends PlacementOptions {
       }
     }
     warnOf(members.stream().map(ClusterConfig.Member::host).toList());
+    // These keys have no replicas. They bring the authority and the manager.
     ClusterKeys keys = ClusterKeys.generate(0);
     ClusterConfig cluster =
-        build(
-            name,
-            builder ->
-                settings.accept(
-                    builder.members(members).clientAuthority(keys.authority().certificate()),
-                    keys));
+        build(name, builder -> settings.accept(builder.members(members).local(keys), keys));
     return ClusterDirectory.join(directory(), cluster, keys);
   }
 

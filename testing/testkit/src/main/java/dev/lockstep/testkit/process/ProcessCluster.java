@@ -115,6 +115,7 @@ public final class ProcessCluster implements AutoCloseable {
             .limits(builder.limits)
             .tls(builder.tls)
             .checkpointPeriod(builder.checkpointPeriod)
+            .managers(View.Managers.NOBODY)
             .clientAuthority(keys.authority().certificate());
     builder.parameters.forEach(config::parameter);
     if (builder.faults != null) {

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -164,19 +165,24 @@ public record FabricInit(
       }
       largest = Math.max(largest, config.batch().absoluteMaxBytes());
     }
+    List<Bytes> keys =
+        members.stream()
+            .sorted(Comparator.comparingInt(ClusterConfig.Member::id))
+            .map(each -> each.signingKey().raw())
+            .distinct() // the builder refuses a repeated key with a better sentence
+            .toList();
     ClusterConfig.Builder builder =
         ClusterConfig.builder(NAME)
             .limits(limits((int) Math.min(MOST_REQUEST_BYTES, largest + REQUEST_ROOM_BYTES)))
             .members(members)
+            .managers(ViewPlan.managers(keys))
             .open() // until the callers add the authorities
             .quota(0);
     if (!heavy.isEmpty()) {
       View equal = builder.build().view();
       builder.weights(Weights.of(equal.mode(), equal.faults(), equal.leaderOrder(), heavy));
     }
-    List<Bytes> keys =
-        builder.build().members().stream().map(each -> each.signingKey().raw()).toList();
-    return builder.managers(ViewPlan.managers(keys)).build();
+    return builder.build();
   }
 
   static void writeFabricFile(Path path, List<Path> genesis, List<FabricFile.Node> nodes)
