@@ -342,6 +342,7 @@ public record ClusterConfig(
     private long checkpointPeriod = DEFAULT_CHECKPOINT_PERIOD;
     private boolean tls = true;
     private X509Certificate authority;
+    private X509Certificate authorityOfKeys;
     private boolean isOpen;
     private View.Managers managers;
     private View.Managers managerOfKeys;
@@ -424,7 +425,10 @@ public record ClusterConfig(
       return this;
     }
 
-    /** Lets in this authority's clients only. */
+    /**
+     * Lets in this authority's clients only. By default it is the authority of the keys that {@link
+     * #hosts} or {@link #local} was given.
+     */
     public Builder clientAuthority(X509Certificate certificate) {
       authority = Objects.requireNonNull(certificate, "certificate");
       return this;
@@ -470,7 +474,8 @@ public record ClusterConfig(
 
     private Builder ownedBy(ClusterKeys keys) {
       managerOfKeys = new View.Managers(List.of(keys.manager().publicKey()), 1);
-      return clientAuthority(keys.authority().certificate());
+      authorityOfKeys = keys.authority().certificate();
+      return this;
     }
 
     /**
@@ -491,9 +496,8 @@ public record ClusterConfig(
       return this;
     }
 
-    /** Lets in everybody. */
+    /** Lets in everybody. It cannot be combined with {@link #clientAuthority}. */
     public Builder open() {
-      authority = null;
       isOpen = true;
       return this;
     }
@@ -505,7 +509,11 @@ public record ClusterConfig(
      */
     public ClusterConfig build() {
       Rule.require(
-          authority != null || isOpen,
+          authority == null || !isOpen,
+          "open() and clientAuthority() contradict each other; call only one of them");
+      X509Certificate admitting = authority == null ? authorityOfKeys : authority;
+      Rule.require(
+          admitting != null || isOpen,
           "the group has no client authority; name one with clientAuthority(), or admit everybody with open()");
       Rule.require(
           managers != null || managerOfKeys != null,
@@ -521,7 +529,7 @@ public record ClusterConfig(
           limits,
           checkpointPeriod,
           tls,
-          authority == null ? List.of() : List.of(authority),
+          isOpen ? List.of() : List.of(admitting),
           members,
           List.of(),
           managers == null ? managerOfKeys : managers,

@@ -30,6 +30,27 @@ class ClusterConfigTest {
   }
 
   @Test
+  void whoIsAdmittedDoesNotDependOnTheOrderOfCalls() {
+    X509Certificate other = ClusterKeys.generate(0).authority().certificate();
+    List<UnaryOperator<ClusterConfig.Builder>> placements =
+        List.of(
+            each -> each.local(KEYS), each -> each.hosts(KEYS, List.of("a", "b", "c", "d"), 7000));
+    for (UnaryOperator<ClusterConfig.Builder> place : placements) {
+      assertThat(place.apply(ClusterConfig.builder("x").open()).build().isOpen()).isTrue();
+      assertThat(place.apply(ClusterConfig.builder("x")).open().build().isOpen()).isTrue();
+      assertThat(
+              List.of(
+                  place.apply(ClusterConfig.builder("x").clientAuthority(other)),
+                  place.apply(ClusterConfig.builder("x")).clientAuthority(other)))
+          .allSatisfy(each -> assertThat(each.build().clientAuthorities()).containsExactly(other));
+    }
+    assertThatThrownBy(builder().open().clientAuthority(other)::build)
+        .hasMessageContaining("contradict");
+    assertThatThrownBy(builder().clientAuthority(other).open()::build)
+        .hasMessageContaining("contradict");
+  }
+
+  @Test
   void aClusterIsMadeInCodeWithoutFiles() {
     ClusterConfig cluster = builder().build();
     View view = cluster.view();
