@@ -7,6 +7,7 @@
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
+      <charset>UTF-8</charset>
       <pattern>%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{0}: %replace(%msg){'[\p{Cntrl}]+', ' '}%n%replace(%ex){'\n(?!\tat |\t\.\.\. |\tSuppressed|Caused by|$)', ' '}%nopex</pattern>
     </encoder>
   </appender>

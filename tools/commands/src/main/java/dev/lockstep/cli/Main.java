@@ -37,7 +37,10 @@ import dev.lockstep.launch.JavaOptions;
 import dev.lockstep.launch.LogRotation;
 import dev.lockstep.services.ServiceException;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -108,11 +111,13 @@ public final class Main implements Runnable {
   Main() {}
 
   /**
-   * Runs the command and ends the Java virtual machine with its exit code.
+   * Runs the command and ends the Java virtual machine with its exit code. All output is UTF-8.
    *
    * @param args the command line
    */
   public static void main(String[] args) {
+    System.setOut(new PrintStream(System.out, true, StandardCharsets.UTF_8));
+    System.setErr(new PrintStream(System.err, true, StandardCharsets.UTF_8));
     // This JVM is the command's own. The console's HTTP client must follow replicas to new
     // addresses too.
     System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "2");
@@ -121,7 +126,11 @@ public final class Main implements Runnable {
     if (args.length > 0 && args[0].equals("replica")) {
       OutOfMemoryExit.install();
     }
-    CommandLine command = commandLine(args);
+    // Left alone, picocli encodes the text itself, in the charset of the locale.
+    CommandLine command =
+        commandLine(args)
+            .setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8))
+            .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
     System.exit(areText(args, command) ? command.execute(args) : BAD_INPUT);
   }
 
