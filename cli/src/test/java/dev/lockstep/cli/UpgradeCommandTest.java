@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.GroupTest;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.config.Durability;
 import dev.lockstep.fabric.sample.SampleNetwork;
 import dev.lockstep.launch.JvmLauncher;
 import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.storage.ReplicaLog;
 import dev.lockstep.testsupport.Await;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,6 +50,32 @@ class UpgradeCommandTest extends GroupTest {
   @AfterEach
   void stopProcesses() {
     group.run("down @g");
+  }
+
+  @Test
+  void aGroupWithoutManagersIsNotFinishedUntilARestore() throws Exception {
+    ClusterKeys keys = ClusterKeys.generate(1);
+    ClusterConfig cluster =
+        ClusterConfig.builder("g")
+            .hosts(keys, List.of("127.0.0.1"), group.basePort())
+            .managers(View.Managers.NOBODY)
+            .quota(0)
+            .build();
+    ClusterDirectory.create(group.path("g"), cluster, keys, Durability.DURABLE, ReplicaLog::create);
+    group.backdate("g", 3);
+    group.ok("up @g");
+    for (String option : List.of("--dry-run", "--yes")) {
+      Commands.Output done = group.run("upgrade @g " + option);
+      assertThat(done.code()).isOne();
+      assertThat(done.out()).doesNotContain("complete");
+      assertThat(done.err()).contains("not finished", "lockstep restore");
+    }
+
+    group.ok("backup @g/replica-0 @backup");
+    group.ok("down @g");
+    group.ok("restore @backup @g --forget-later-decisions --set-aside");
+    group.ok("up @g");
+    assertThat(group.ok("upgrade @g")).contains("complete");
   }
 
   @Test

@@ -106,10 +106,17 @@ public final class UpgradeCommand implements Callable<Integer> {
         SwitchOutcome.require(group);
       }
     }
-    return finish(own);
+    finish(own);
+    if (state.needsRestore()) {
+      throw new CommandFailure(
+          "the upgrade is not finished until you back the group up, stop it, and run 'lockstep restore'");
+    }
+    say(
+        "The upgrade of the group is complete. Restart its gateways and other clients with this release too.");
+    return 0;
   }
 
-  private int finish(List<ApplicationUpgrade> steps) throws IOException, InterruptedException {
+  private void finish(List<ApplicationUpgrade> steps) throws IOException, InterruptedException {
     for (ApplicationUpgrade step : steps) {
       ApplicationUpgrade.Action action =
           step.action()
@@ -120,9 +127,6 @@ public final class UpgradeCommand implements Callable<Integer> {
       confirm();
       say(action.run());
     }
-    say(
-        "The upgrade of the group is complete. Restart its gateways and other clients with this release too.");
-    return 0;
   }
 
   private void confirm() {

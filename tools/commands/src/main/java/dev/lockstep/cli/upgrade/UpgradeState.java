@@ -28,7 +28,7 @@ record UpgradeState(GroupSurvey survey, GroupExtension extension) {
     if (nodesWillSwitch()) {
       lines.add(
           "Its nodes switch it to the newest rules by themselves, once all run this release.");
-    } else if (!hasManagers() && !isReachedBy(view)) {
+    } else if (needsRestore()) {
       lines.add(
           extension.isManagedByNodes()
               ? "Its nodes are fixed, so only a restore can switch it: back it up, stop it, and run 'lockstep restore'."
@@ -65,6 +65,11 @@ record UpgradeState(GroupSurvey survey, GroupExtension extension) {
       all.add("the nodes have not all reached each other yet; try again shortly");
     }
     return all;
+  }
+
+  /** Whether a switch remains that nobody can approve. */
+  boolean needsRestore() {
+    return !hasManagers() && !nodesWillSwitch() && !isReachedBy(survey.view());
   }
 
   private boolean nodesWillSwitch() {
