@@ -4,7 +4,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.objectweb.asm.Type;
 
@@ -33,7 +35,12 @@ final class JdkCalls {
 
   Flow call(Step step, Call call) {
     if (JdkTables.returnsFirstOperand(call)) {
-      return call.operands().get(0);
+      return view(step, call);
+    } else if (call.name().equals("setValue") && !mapsOf(call.receiver()).isEmpty()) {
+      for (Thing each : mapsOf(call.receiver())) {
+        heap.write(step, each, Thing.CONTENTS, call.arguments().get(0), Heap.Change.STORES);
+      }
+      return withoutEntries(call.receiver());
     } else if (call.name().equals("entry") && call.owner().equals("java/util/Map")) {
       return Flow.of(call.operands());
     }
@@ -65,6 +72,7 @@ final class JdkCalls {
       return combine(step, call);
     }
     Flow all = held.or(passed);
+    Flow inTurn = all;
     boolean isOrderFree = JdkTables.isOrderFree(call) && !JdkTables.leavesTies(call);
     if (isOrderFree) {
       // Which element is asked about may still depend on the order.
@@ -72,7 +80,12 @@ final class JdkCalls {
     }
     Flow results =
         applyFunctions(
-            Turns.forEach(step, visited).causedBy(all.inAnyOrder().sources()), call, all);
+            Turns.forEach(step, visited).causedBy(all.inAnyOrder().sources()),
+            call,
+            call.name().equals("removeIf") ? inTurn : all);
+    if (isReduction(call, "reduce") && !Reductions.ignoresOrder(classes, call)) {
+      results = results.after(Turns.folded(step, visited, call.shown()));
+    }
     change(step, call, passed.or(results), held, isOrderFree);
     if (call.isConstructor()) {
       for (Thing each : call.receiver().things()) {
@@ -84,6 +97,45 @@ final class JdkCalls {
     }
     return result(step, call, JdkTables.maps(call) ? results.after(all) : all.or(results), results)
         .after(hazard);
+  }
+
+  private static boolean isReduction(Call call, String name) {
+    return call.name().equals(name) && call.owner().startsWith("java/util/stream/");
+  }
+
+  /** An entry is modelled as its key, its value, and an object that leads back to its map. */
+  private Flow view(Step step, Call call) {
+    Flow viewed = call.operands().get(0);
+    if (call.name().matches("getKey|getValue")) {
+      return withoutEntries(viewed);
+    } else if (!call.name().equals("entrySet") || !step.code().isOwn) {
+      return viewed;
+    }
+    Set<Thing> things = new LinkedHashSet<>(viewed.things());
+    withoutEntries(viewed).things().forEach(each -> things.add(entriesOf(each)));
+    return viewed.withThings(things);
+  }
+
+  /** It is the set of entries too, so it contains itself. */
+  private Thing entriesOf(Thing map) {
+    if (map.entries == null) {
+      Thing entries = new Thing("java/util/Map$Entry", false, map.isFromSetup);
+      entries.map = map;
+      entries.maker = "entrySet";
+      entries.ignoresOrder = true;
+      heap.add(entries.cell(Thing.CONTENTS), Flow.of(entries));
+      map.entries = entries;
+    }
+    return map.entries;
+  }
+
+  private static List<Thing> mapsOf(Flow entry) {
+    return entry.things().stream().flatMap(each -> Stream.ofNullable(each.map)).toList();
+  }
+
+  private static Flow withoutEntries(Flow value) {
+    Set<Thing> things = new LinkedHashSet<>(value.things());
+    return things.removeIf(each -> each.map != null) ? value.withThings(things) : value;
   }
 
   /** The hazards of a result that depends on how far the elements have been visited. */
@@ -194,6 +246,11 @@ final class JdkCalls {
         inherits
             ? parts.things().stream().map(each -> each.maker).max(String::compareTo).orElse("")
             : call.name();
+    combined.ignoresOrder =
+        inherits
+            ? parts.things().stream()
+                .anyMatch(each -> each.ignoresOrder && each.maker.equals("reducing"))
+            : isReduction(call, "reducing") && Reductions.ignoresOrder(classes, call);
     heap.write(step, combined, Thing.FUNCTIONS, functionsIn(step, parts), Heap.Change.NONE);
     return Flow.of(combined).after(parts);
   }
@@ -341,13 +398,16 @@ final class JdkCalls {
     made.ignoresOrder =
         isHashing || (!supplied.isEmpty() && supplied.stream().allMatch(each -> each.ignoresOrder));
     group.ignoresOrder = made.ignoresOrder;
-    heap.write(step, group, Thing.CONTENTS, elements, Heap.Change.NONE);
+    boolean makesMap =
+        collectors.stream().anyMatch(each -> each.maker.matches("to\\w*Map|groupingBy\\w*"));
+    Flow kept = makesMap ? withoutEntries(elements) : elements;
+    heap.write(step, group, Thing.CONTENTS, kept, Heap.Change.NONE);
     supplied.add(made);
     for (Thing each : supplied) {
-      heap.write(step, each, Thing.CONTENTS, elements.or(Flow.of(group)), Heap.Change.NONE);
+      heap.write(step, each, Thing.CONTENTS, kept.or(Flow.of(group)), Heap.Change.NONE);
     }
-    // A collector may also give a string, which has no object to hold its hazards.
-    boolean joins = collectors.stream().anyMatch(each -> each.maker.equals("joining"));
+    // A collector may also give a string or a number, which has no object to hold its hazards.
+    boolean joins = collectors.stream().anyMatch(each -> each.maker.matches("joining|reducing"));
     return Flow.NONE
         .withThings(supplied)
         .after(joins ? elements : elements.inAnyOrder())

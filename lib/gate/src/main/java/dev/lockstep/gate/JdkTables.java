@@ -46,7 +46,8 @@ final class JdkTables {
 
   /** Methods of a hash table that visit its elements in turn. */
   private static final Pattern VISITS =
-      Pattern.compile("iterator|spliterator|stream|parallelStream|forEach|toArray|elements|keys");
+      Pattern.compile(
+          "iterator|spliterator|stream|parallelStream|forEach\\w*|toArray|elements|keys|replaceAll|removeIf");
 
   private static final Pattern HASHED =
       Pattern.compile(
@@ -63,7 +64,7 @@ final class JdkTables {
       Pattern.compile("to(Unmodifiable|Concurrent)?(Set|Map)|groupingBy\\w*");
 
   private static final Pattern SUMMING_COLLECTOR =
-      Pattern.compile("counting|summing\\w+|averaging\\w+|summarizing\\w+|reducing|maxBy|minBy");
+      Pattern.compile("counting|summing\\w+|averaging\\w+|summarizing\\w+|maxBy|minBy");
 
   /** Methods whose result holds only what their function returns. */
   private static final Pattern MAPS =
@@ -176,7 +177,7 @@ final class JdkTables {
   }
 
   static boolean isSummingCollector(Thing collector) {
-    return SUMMING_COLLECTOR.matcher(collector.maker).matches();
+    return collector.ignoresOrder || SUMMING_COLLECTOR.matcher(collector.maker).matches();
   }
 
   static boolean maps(Call call) {

@@ -81,6 +81,16 @@ final class Loop {
             .anyMatch(at -> body.get(at) && uses(at, variable) && !stores(at, variable));
   }
 
+  /** Whether the instruction belongs to a maximum or minimum that alone changes the variable. */
+  boolean keepsExtreme(VarInsnNode at) {
+    int[] changes = body.stream().filter(each -> changes(each, at.var)).toArray();
+    return changes.length == 1
+        && instructions.get(changes[0]) instanceof VarInsnNode store
+        && Extreme.endingWith(code, store)
+            .filter(each -> each.load() == at || each.store() == at)
+            .isPresent();
+  }
+
   private boolean uses(int at, int variable) {
     return instructions.get(at) instanceof VarInsnNode plain
         ? plain.var == variable

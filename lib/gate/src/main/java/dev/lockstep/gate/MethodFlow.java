@@ -204,7 +204,9 @@ final class MethodFlow extends Interpreter<Flow> {
     Step step = new Step(activation, at);
     Flow copy = value.after(step.control());
     Set<Source> carried = Turns.inVariable(step, variable.var);
-    if (opcode <= Opcodes.ALOAD) {
+    if (!carried.isEmpty() && Turns.keepsExtreme(step, variable)) {
+      copy = copy.inAnyOrder();
+    } else if (opcode <= Opcodes.ALOAD) {
       copy = copy.after(carried);
     } else if (isAfterConstant(at) && value.origin() == null) {
       // A flag, as in "any = any || matches", ends the same in any order.
@@ -337,6 +339,13 @@ final class MethodFlow extends Interpreter<Flow> {
     };
   }
 
+  /** Whether it subtracts. Only its first operand can be a total: v - x alternates. */
+  static boolean subtracts(AbstractInsnNode at) {
+    return at instanceof MethodInsnNode call
+        ? call.name.startsWith("subtract") && SUM.matcher(call.owner + "." + call.name).matches()
+        : at.getOpcode() == Opcodes.ISUB || at.getOpcode() == Opcodes.LSUB;
+  }
+
   /** Adding elements to a variable gives the same in any order, once all are added. */
   private Flow sum(AbstractInsnNode at, Flow result, List<Flow> operands) {
     AbstractInsnNode next = Code.after(at);
@@ -351,7 +360,8 @@ final class MethodFlow extends Interpreter<Flow> {
             : next instanceof VarInsnNode variable && opcode >= Opcodes.ISTORE
                 ? variable.var
                 : opcode >= Opcodes.IASTORE && opcode <= Opcodes.SASTORE ? ELEMENT : null;
-    if (target == null || operands.stream().noneMatch(each -> target.equals(each.origin()))) {
+    List<Flow> totals = subtracts(at) ? operands.subList(0, 1) : operands;
+    if (target == null || totals.stream().noneMatch(each -> target.equals(each.origin()))) {
       return result;
     }
     Step step = new Step(activation, at);

@@ -44,6 +44,12 @@ final class Thing {
   /** Whether it is a lambda within code that the author has judged. */
   boolean isJudged;
 
+  /** What stands for its entries, if it is a map whose entries the author's code visits. */
+  @Nullable Thing entries;
+
+  /** The map for whose entries it stands. */
+  @Nullable Thing map;
+
   /** The JDK method that made it. */
   String maker = "";
 

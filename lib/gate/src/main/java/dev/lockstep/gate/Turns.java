@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.objectweb.asm.tree.LocalVariableNode;
+import org.objectweb.asm.tree.VarInsnNode;
 
 /**
  * Follows the author's loops over elements in an open order. Sorting or adding their outcomes
@@ -62,6 +63,11 @@ final class Turns {
     return step.within(over(step, elements));
   }
 
+  /** The hazards of a function that gets its own last result with each of these elements. */
+  static Set<Source> folded(Step step, Flow elements, String place) {
+    return in(step, place, over(step, elements).stream());
+  }
+
   /** The hazards of using only the first or the last of these elements. */
   static Set<Source> someOf(Step step, Flow elements) {
     return setOf(
@@ -103,6 +109,14 @@ final class Turns {
       }
     }
     return sources;
+  }
+
+  /** Whether each of these loops around the step only keeps the variable's maximum or minimum. */
+  static boolean keepsExtreme(Step step, VarInsnNode variable) {
+    int at = step.code().indexOf(variable);
+    return step.activation().loops.keySet().stream()
+        .filter(each -> each.body.get(at) && each.carries(variable.var))
+        .allMatch(each -> each.keepsExtreme(variable));
   }
 
   private static String nameOf(Step step, int variable) {
