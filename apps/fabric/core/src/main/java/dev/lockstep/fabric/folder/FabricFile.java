@@ -84,12 +84,11 @@ public record FabricFile(
     Section top = YamlFile.read(file);
     List<Node> nodes = new ArrayList<>();
     for (Section each : top.sections("nodes")) {
-      nodes.add(
-          new Node(
-              each.integer("id"),
-              each.text("blocks"),
-              each.text("msp-id"),
-              each.texts("certificates")));
+      int id = each.integer("id");
+      if (nodes.stream().anyMatch(node -> node.id == id)) {
+        throw new IOException(file + ": nodes.id " + id + " appears twice");
+      }
+      nodes.add(new Node(id, each.text("blocks"), each.text("msp-id"), each.texts("certificates")));
       each.end();
     }
     FabricFile read =

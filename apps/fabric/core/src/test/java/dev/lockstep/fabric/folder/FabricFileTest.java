@@ -19,6 +19,19 @@ class FabricFileTest {
   @TempDir Path folder;
 
   @Test
+  void aRepeatedNodeIsRefused() throws IOException {
+    List<FabricFile.Node> nodes =
+        List.of(
+            new FabricFile.Node(1, "a:7050", "OrdererMSP", List.of("a.pem")),
+            new FabricFile.Node(1, "b:7050", "OrdererMSP", List.of("b.pem")));
+    new FabricFile(List.of(), nodes).write(folder);
+    Path file = folder.resolve(FabricFile.NAME);
+    assertThatThrownBy(() -> FabricFile.read(file))
+        .isInstanceOf(IOException.class)
+        .hasMessage(file + ": nodes.id 1 appears twice");
+  }
+
+  @Test
   void aNodeWithMoreCertificatesThanItCanRegisterIsRefused() throws IOException {
     assertThat(recordWithOldCertificates(7, RulesVersion.CURRENT).certificates()).hasSize(8);
     assertThatThrownBy(() -> recordWithOldCertificates(8, RulesVersion.CURRENT))
