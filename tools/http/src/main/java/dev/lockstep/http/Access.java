@@ -16,11 +16,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param token what callers send as their bearer token; empty if only open routes are served
  * @param hostNames names in {@code Host} besides {@code localhost} and the address
+ * @param hostAdvice a sentence for a caller that uses another name
  */
 @NullMarked
 public record Access(
-    InetSocketAddress address, String token, List<String> hostNames, @Nullable Tls tls) {
+    InetSocketAddress address,
+    String token,
+    List<String> hostNames,
+    String hostAdvice,
+    @Nullable Tls tls) {
   private static final String SCHEME = "Bearer ";
+  private static final String OWN_NAMES =
+      "Call it as localhost, or by the address that it listens on.";
 
   /**
    * PEM files: a certificate chain and its private key.
@@ -42,12 +49,12 @@ public record Access(
 
   /** Plain HTTP on 127.0.0.1. Port 0 takes a free one. */
   public static Access loopback(int port, String token) {
-    return new Access(new InetSocketAddress("127.0.0.1", port), token, List.of(), null);
+    return new Access(new InetSocketAddress("127.0.0.1", port), token, List.of(), OWN_NAMES, null);
   }
 
   /** For open routes, which programs call and web pages do not. */
   public static Access withoutToken(InetSocketAddress address, @Nullable Tls tls) {
-    return new Access(address, "", List.of(), tls);
+    return new Access(address, "", List.of(), OWN_NAMES, tls);
   }
 
   String scheme() {
@@ -65,7 +72,8 @@ public record Access(
           "foreign-host",
           "The Host header is '"
               + String.join(", ", hosts)
-              + "', which does not name this server. A gateway behind a proxy needs that name, without the port, as --host-name.");
+              + "', which does not name this server. "
+              + hostAdvice);
     } else if (origin != null
         && (token.isEmpty() || !origin.equalsIgnoreCase(scheme() + "://" + hosts.get(0)))) {
       throw Problem.notExecuted(

@@ -65,7 +65,12 @@ final class Dispatcher {
         (token, routes) ->
             callers.add(
                 new Caller(
-                    new Access(access.address(), token, access.hostNames(), access.tls()),
+                    new Access(
+                        access.address(),
+                        token,
+                        access.hostNames(),
+                        access.hostAdvice(),
+                        access.tls()),
                     List.copyOf(routes),
                     new IdempotencyKeys(
                         bounds.bufferedBytes() / routesByToken.size(), System::nanoTime))));

@@ -198,7 +198,7 @@ class WebServerTest {
         403,
         "foreign-origin");
     assertRefused(good.replace("localhost", "localhost\r\nOrigin: null"), 403, "foreign-origin");
-    assertThatThrownBy(() -> new Access(new InetSocketAddress(0), TOKEN, List.of(), null))
+    assertThatThrownBy(() -> new Access(new InetSocketAddress(0), TOKEN, List.of(), "", null))
         .hasMessageContaining("needs TLS");
   }
 

@@ -176,10 +176,13 @@ class HttpApiTest {
   void aPageWhoseNameWasReboundToLoopbackReadsNothing() throws Exception {
     start(null, api.routes());
     try (Socket socket = new Socket("127.0.0.1", endpoint.address().getPort())) {
-      String head = "GET " + CHANNELS + " HTTP/1.1\r\nHost: page.example\r\n\r\n";
+      String head =
+          "GET " + CHANNELS + " HTTP/1.1\r\nHost: page.example\r\nConnection: close\r\n\r\n";
       socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
-      assertThat(new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII))
-          .isEqualTo("HTTP/1.1 403");
+      assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
+          .startsWith("HTTP/1.1 403")
+          .contains("Call it as localhost")
+          .doesNotContain("--host-name");
     }
   }
 

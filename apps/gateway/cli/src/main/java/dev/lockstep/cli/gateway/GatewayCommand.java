@@ -224,6 +224,7 @@ final class GatewayCommand implements Callable<Integer> {
         listen,
         token,
         hostNames,
+        "A gateway behind a proxy needs that name, without the port, as --host-name.",
         certificate == null || key == null ? null : new Access.Tls(certificate, key, List.of()));
   }
 
