@@ -23,4 +23,10 @@ class RefusedClientTest extends GroupTest {
     assertThat(group.refused("view show @g --timeout 3")).contains(CAUSE);
     assertThat(group.refused("call @g total --timeout 3")).contains(CAUSE);
   }
+
+  @Test
+  void aGroupThatIsDownIsNoBadInput() {
+    group.init("--replicas 1");
+    assertThat(group.run("call @g total --timeout 1").code()).isEqualTo(Main.FAILED);
+  }
 }

@@ -11,6 +11,7 @@ import dev.lockstep.api.Invoker;
 import dev.lockstep.api.KeyedCommand;
 import dev.lockstep.apps.gateway.Descriptions;
 import dev.lockstep.cli.ClientFolders;
+import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.Text;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.Quantities;
@@ -119,7 +120,7 @@ final class CallCommand implements Callable<Integer> {
       spec.commandLine().getOut().flush();
       return 0;
     } catch (ExecutionException e) {
-      throw new IOException(requireNonNull(e.getCause()).getMessage(), e);
+      throw new CommandFailure(String.valueOf(requireNonNull(e.getCause()).getMessage()));
     } catch (CommandThrewException e) {
       throw refusal(TypedCalls.threw());
     } catch (RefusedException e) {
