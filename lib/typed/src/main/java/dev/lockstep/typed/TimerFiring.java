@@ -6,10 +6,12 @@ import dev.lockstep.api.ExecutionRule;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.TimerFailure;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,7 @@ final class TimerFiring {
   static final int PER_BATCH = 500;
 
   private static final int PER_SCAN = 1024;
+  private static final int SHOWN_OF_KEY = 200;
   private static final long RETRY_MICROS = TimeUnit.MINUTES.toMicros(1);
 
   /** Undoes a command that came before a timer's action. */
@@ -112,11 +115,34 @@ final class TimerFiring {
     } catch (RefusedException e) {
       String fate = repeats ? "runs again at its next time" : "is dropped";
       scope.report(
-          new TimerFailure(subject + " was refused with '" + e.code() + "', and " + fate, e, true));
+          new TimerFailure(
+              subject + " was refused with '" + e.code() + "', and " + fate,
+              keyOf(timer),
+              e,
+              true));
     } catch (RuntimeException | AssertionError | StackOverflowError e) {
       queue.retryAt(timer, now + RETRY_MICROS);
       scope.report(
-          new TimerFailure(subject + " failed, and is tried again within a minute", e, false));
+          new TimerFailure(
+              subject + " failed, and is tried again within a minute", keyOf(timer), e, false));
     }
+  }
+
+  /** The key as JSON, cut short and in printable ASCII, because a caller may have chosen it. */
+  private String keyOf(byte[] timer) {
+    String json;
+    try {
+      json = requireNonNull(named(StoreLayout.nameIn(timer))).keyAsJson(timer);
+    } catch (RuntimeException | AssertionError | StackOverflowError e) {
+      return "unreadable"; // then the action has failed for the same reason
+    }
+    return json.chars()
+        .limit(SHOWN_OF_KEY)
+        .mapToObj(
+            each ->
+                each >= ' ' && each <= '~'
+                    ? Character.toString(each)
+                    : "\\u" + HexFormat.of().toHexDigits((char) each))
+        .collect(Collectors.joining("", "", json.length() > SHOWN_OF_KEY ? "..." : ""));
   }
 }

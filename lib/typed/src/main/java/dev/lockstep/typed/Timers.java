@@ -1,6 +1,7 @@
 package dev.lockstep.typed;
 
 import dev.lockstep.api.TimedService;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -102,6 +103,12 @@ public final class Timers<K> {
   /** The timer's key as this code reads it. */
   byte[] reread(byte[] timer) {
     return keys.encode(prefix, keys.decode(timer, prefix.length));
+  }
+
+  String keyAsJson(byte[] timer) {
+    Object key = keys.decode(timer, prefix.length);
+    return new String(
+        CanonicalJson.write("", keys.json(), key, scope.version()), StandardCharsets.UTF_8);
   }
 
   @SuppressWarnings("unchecked") // the codec was made for K

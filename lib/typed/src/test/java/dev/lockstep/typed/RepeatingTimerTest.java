@@ -25,6 +25,8 @@ class RepeatingTimerTest {
 
     void once();
 
+    void onceFor(String key);
+
     void behave(String how);
 
     @Read
@@ -52,6 +54,11 @@ class RepeatingTimerTest {
     @Override
     public void once() {
       netting.set("day", FIRST);
+    }
+
+    @Override
+    public void onceFor(String key) {
+      netting.set(key, FIRST);
     }
 
     @Override
@@ -112,6 +119,18 @@ class RepeatingTimerTest {
     netting.behave("");
     assertThat(fireAt(FIRST.plus(DAY))).isEmpty();
     assertThat(netting.runs()).isOne();
+  }
+
+  @Test
+  void theReportedKeyIsEscapedAndBounded() {
+    netting.onceFor("a\nü" + "x".repeat(1000));
+    netting.behave("refuse");
+    now = FIRST;
+    MessageContext context = TimedService.contextIn(contexts.ordered().batch());
+    service.onDeadline(context, (client, message) -> {});
+    assertThat(context.timerFailures())
+        .extracting(TimerFailure::key)
+        .containsExactly("\"a\\n\\u00fc" + "x".repeat(195) + "...");
   }
 
   @Test

@@ -44,9 +44,9 @@ record DirectInvoker(
   private static void showTimerFailures(MessageContext context) {
     for (TimerFailure each : context.timerFailures()) {
       if (!each.isRefusal()) {
-        throw new IllegalStateException(each.summary(), each.cause());
+        throw new IllegalStateException(each.detail(), each.cause());
       }
-      LOG.warn("{}: {}", each.summary(), each.cause().getMessage());
+      LOG.warn("{}: {}", each.detail(), each.cause().getMessage());
     }
   }
 

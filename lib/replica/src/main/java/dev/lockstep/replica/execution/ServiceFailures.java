@@ -115,14 +115,14 @@ public final class ServiceFailures {
     for (TimerFailure each : context.timerFailures()) {
       remember(context, each.summary());
       if (!each.isRefusal()) {
-        report(context, new IllegalStateException(each.summary(), each.cause()));
+        report(context, new IllegalStateException(each.detail(), each.cause()));
       } else if (diversion == null && mayLog()) {
         LOG.warn(
             CONTAINED,
             "replica {} instance {}: {}: {}",
             self,
             context.instance(),
-            each.summary(),
+            each.detail(),
             each.cause().getMessage());
       }
     }

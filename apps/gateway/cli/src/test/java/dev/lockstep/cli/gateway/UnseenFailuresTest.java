@@ -58,8 +58,10 @@ class UnseenFailuresTest extends GroupTest {
     group.ok("call @g start");
 
     Await.until("the warning", () -> group.ok("status @g").contains("'netting'"));
-    assertThat(group.ok("status @g")).contains("uncovered").doesNotContain("a private detail");
-    assertThat(group.log()).content().contains("a private detail");
+    assertThat(group.ok("status @g"))
+        .contains("uncovered")
+        .doesNotContain("a private detail", "\"day\"");
+    assertThat(group.log()).content().contains("a private detail", "(key \"day\")");
     try (InputStream metrics =
         URI.create("http://127.0.0.1:" + (group.basePort() + 2) + "/metrics")
             .toURL()
