@@ -35,7 +35,6 @@ final class Dispatcher {
   private record Caller(Access access, List<Route> routes, IdempotencyKeys keys) {}
 
   private final Context loop;
-  private final Access access;
   private final Bounds bounds;
   private final List<Caller> callers = new ArrayList<>();
   private final Connections connections;
@@ -55,7 +54,6 @@ final class Dispatcher {
       Executor workers,
       WebServer.Listener listener) {
     this.loop = loop;
-    this.access = access;
     this.bounds = bounds;
 
     this.connections = connections;
@@ -163,7 +161,7 @@ final class Dispatcher {
     }
 
     void begin() {
-      access.checkSource(request.headers().getAll("Host"), request.getHeader("Origin"));
+      caller.access.checkSource(request.headers().getAll("Host"), request.getHeader("Origin"));
       String[] path = Objects.requireNonNullElse(request.path(), "").split("/", -1);
       Set<String> methods = new TreeSet<>();
       String method = isHead() ? "GET" : request.method().name();

@@ -150,6 +150,19 @@ class WebServerTest {
   }
 
   @Test
+  void aServerWithSeveralTokensJudgesTheSourceAsOneWithAToken() throws IOException {
+    server.close();
+    server =
+        WebServer.start(
+            Access.loopback(0, ""),
+            new Bounds(1000, 1500, 8, 3, 1),
+            Map.of(TOKEN, List.of()),
+            (route, status, nanos) -> {});
+    assertThat(ask(get("/none").replace("localhost", "localhost\r\nOrigin: http://localhost")))
+        .contains(" 404 ");
+  }
+
+  @Test
   void badRequestsGetOneClearError() throws IOException {
     assertThat(ask(post("/sum", JSON, "{\"terms\":[1,2]}"))).endsWith("\r\n3");
     assertRefused(post("/sum", JSON, "{\"terms\":[1,"), 400, "line 1");

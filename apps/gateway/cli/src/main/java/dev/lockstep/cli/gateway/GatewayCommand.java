@@ -213,7 +213,7 @@ final class GatewayCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), "--tls-cert and --tls-key go together");
     }
     try {
-      access("");
+      access("any"); // the tokens are read later, and with one the address needs TLS
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), "--listen: " + e.getMessage());
     }

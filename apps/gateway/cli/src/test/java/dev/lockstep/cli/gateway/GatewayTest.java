@@ -237,6 +237,13 @@ class GatewayTest extends GroupTest {
                   Map.of(),
                   curl.replace("PORT", "" + gateway.address.getPort()).split(" ")))
           .contains("{\"entries\":[]}");
+      String foreign = curl + " -H Host:other.test";
+      assertThat(
+              OutsideProgram.run(
+                  group.path(""),
+                  Map.of(),
+                  foreign.replace("PORT", "" + gateway.address.getPort()).split(" ")))
+          .contains("foreign-host", "--host-name");
     }
   }
 
