@@ -106,8 +106,12 @@ class HostileStrangersTest {
           .isEqualTo(
               new Greeting.Refusal(
                   Greeting.Reason.CONFIGURATION, PeerCluster.CLUSTER.configuration()));
-      assertThat(answer(address, new Greeting.ReplicaHello(PeerCluster.CLUSTER, 0, 1)))
-          .isEqualTo(new Greeting.Refusal(Greeting.Reason.ROLE));
+      try (Stranger stranger = Stranger.at(address)) {
+        stranger.frame(
+            new Greeting.ReplicaHello(PeerCluster.CLUSTER, 0, 1).encode(Greeting.VERSION));
+        assertThat(decode(stranger.receive()))
+            .isEqualTo(new Greeting.Refusal(Greeting.Reason.ROLE));
+      }
       assertThat(answer(address, hello(9)))
           .isEqualTo(new Greeting.ReplicaHello(PeerCluster.CLUSTER, 0, 0));
       try (Stranger stranger = Stranger.at(address)) {
