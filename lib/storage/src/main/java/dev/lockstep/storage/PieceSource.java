@@ -17,7 +17,8 @@ public interface PieceSource {
   byte @Nullable [] fetch(Digest digest) throws IOException;
 
   /**
-   * The same for a piece that is being used. It waits a while for members that are not in reach.
+   * The same for a piece that is being used. It waits a while for members that are not in reach,
+   * unless another state can replace the one that needs the piece.
    */
   default byte @Nullable [] fetchFromAll(Digest digest) throws IOException {
     return fetch(digest);

@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -65,6 +66,9 @@ final class PeerRepairs implements PieceSource, DecisionSource {
 
     /** How long ago a start has opened them; empty once the replica runs. */
     Optional<Duration> age();
+
+    /** The instance that the replica's state has reached; empty while a start looks for one. */
+    OptionalLong position();
   }
 
   private final int self;
@@ -141,10 +145,11 @@ final class PeerRepairs implements PieceSource, DecisionSource {
 
   @Override
   public byte @Nullable [] fetchFromAll(Digest digest) throws IOException {
-    long deadline = environment.nanoTime() + PATIENCE.toNanos();
-    return piece(digest, 0)
-        .untilAllAnswer(() -> environment.nanoTime() - deadline < 0)
-        .orElse(null);
+    OptionalLong position = connection.position();
+    // A start goes on to mend the checkpoint, and waits there if it has no other way.
+    return position.isEmpty()
+        ? fetch(digest)
+        : piece(digest, Math.max(1, position.getAsLong())).unlessPassed().orElse(null);
   }
 
   private Search<byte[]> piece(Digest digest, long instance) {
@@ -203,11 +208,22 @@ final class PeerRepairs implements PieceSource, DecisionSource {
     }
 
     Optional<T> briefly() throws IOException {
-      return untilAllAnswer(
-          () -> connection.age().filter(age -> age.compareTo(GRACE) < 0).isPresent());
+      return untilAllAnswer(this::hasJustBegun);
     }
 
-    Optional<T> untilAllAnswer(BooleanSupplier hasTime) throws IOException {
+    /** Waits for absent members only while those in reach have no state to give instead. */
+    Optional<T> unlessPassed() throws IOException {
+      return untilAllAnswer(
+          () ->
+              hasJustBegun()
+                  || (!hasGroupPassed() && environment.nanoTime() - began < PATIENCE.toNanos()));
+    }
+
+    private boolean hasJustBegun() {
+      return connection.age().filter(age -> age.compareTo(GRACE) < 0).isPresent();
+    }
+
+    private Optional<T> untilAllAnswer(BooleanSupplier hasTime) throws IOException {
       Optional<T> found = round();
       while (found.isEmpty() && !unheard().isEmpty() && hasTime.getAsBoolean()) {
         rest();

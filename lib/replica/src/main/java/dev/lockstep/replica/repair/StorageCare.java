@@ -39,6 +39,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -88,6 +89,10 @@ public final class StorageCare implements PeerRepairs.Connection {
 
   private volatile long openedAt;
   private volatile boolean isRunning;
+
+  /** The instance of the state from which it has started, or -1 until it has one. */
+  private volatile long startedFrom = -1;
+
   private @Nullable Opened opened;
 
   private record Opened(
@@ -149,6 +154,13 @@ public final class StorageCare implements PeerRepairs.Connection {
         : Optional.of(Duration.ofNanos(environment.nanoTime() - openedAt));
   }
 
+  @Override
+  public OptionalLong position() {
+    return startedFrom < 0
+        ? OptionalLong.empty()
+        : OptionalLong.of(Math.max(startedFrom, core.protocol().status().lastDelivered()));
+  }
+
   private View newestView() {
     List<CertifiedView> logged =
         standing.stream()
@@ -186,8 +198,11 @@ public final class StorageCare implements PeerRepairs.Connection {
     CheckpointRepair pieces = new CheckpointRepair(store, repairs);
     opened = new Opened(disk, store, pieces, Optional.ofNullable(stored));
     opened.stored.ifPresent(state -> state.queue().onDamagedIndex(damage::onFound));
-    return StartCheckpoint.restore(
-        self, environment::nanoTime, store, pieces, disk.firstDecision(), service);
+    Checkpoint found =
+        StartCheckpoint.restore(
+            self, environment::nanoTime, store, pieces, disk.firstDecision(), service);
+    startedFrom = found == null ? 0 : found.instance();
+    return found;
   }
 
   /** When the core runs, and before its links listen. */

@@ -183,6 +183,15 @@ public final class ReplicaNode {
     }
   }
 
+  /** The process dies, and bits flip in each of its pieces that the other one has too. */
+  public void rotPieces(ReplicaNode other) {
+    kill(0);
+    machine.disk().sharedPieces().stream()
+        .filter(other.machine.disk().sharedPieces()::contains)
+        .forEach(each -> machine.disk().damagePiece(each, world.storage()));
+    saw(new Sighting.Damaged(id));
+  }
+
   /** The machine comes back with an empty disk. */
   public void loseDisk(long until) {
     kill(until);

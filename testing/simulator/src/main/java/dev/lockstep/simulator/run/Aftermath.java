@@ -3,6 +3,7 @@ package dev.lockstep.simulator.run;
 import dev.lockstep.protocol.replica.CoreStatus;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.replica.transfer.TransferStatus;
+import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.Sighting;
 import dev.lockstep.simulator.Violation;
@@ -19,10 +20,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Aftermath {
   /**
-   * Whatever the run's timeouts are, a start waits 50 s for a lost piece that only an absent member
-   * may have, in each of its two checkpoints.
+   * A start that repairs its files waits seconds for an answer, whatever the run's timeouts are.
    */
-  private static final long REPAIR_MICROS = 110_000_000;
+  private static final long REPAIR_MICROS = 40_000_000;
 
   /** A stalled group takes the checkpoint that proves a state after 6.4 s (RULES 59). */
   private static final long PROOF_MICROS = 8_000_000;
@@ -41,7 +41,9 @@ final class Aftermath {
 
   private long finalDeadline;
 
-  /** When the network healed, or a replica was last seen repairing its files. */
+  /**
+   * When the network healed, or the group was last seen to need a replica that repairs its files.
+   */
   private long repairedAt;
 
   private boolean finished;
@@ -71,7 +73,7 @@ final class Aftermath {
     long now = world.now();
     if (now < config.healAt() + REPAIR_MICROS
         && members().stream().anyMatch(node -> node.isUp() && !node.isRunning())) {
-      repairedAt = now;
+      repairedAt = hasRunningQuorum() ? repairedAt : now;
       world.saw(new Sighting.Repairing());
       finalDeadline = now + config.livenessBound();
     } else if (now < config.healAt() + PROOF_MICROS
@@ -100,6 +102,19 @@ final class Aftermath {
     if (!finished) {
       lookLater();
     }
+  }
+
+  /** Whether the correct members that may vote now are a quorum in each view that they are in. */
+  private boolean hasRunningQuorum() {
+    List<ReplicaNode> voters =
+        members().stream()
+            .filter(node -> node.isRunning() && !node.replicaOrNull().status().isLearner())
+            .toList();
+    List<Integer> ids = voters.stream().map(ReplicaNode::id).toList();
+    return !voters.isEmpty()
+        && voters.stream()
+            .map(node -> new QuorumSystem(node.replicaOrNull().view(), world.rules().quorum()))
+            .allMatch(quorums -> quorums.spare(ids) >= 0);
   }
 
   /** Tells the checkers of delays whether the group is calm, and how long a timeout is. */

@@ -53,6 +53,11 @@ public final class ScriptedReplica {
     node.powerCycleLosingUnsynced(0);
   }
 
+  /** Kills the process and damages each of its pieces that the other replica has too. */
+  public void damagePiecesSharedWith(int other) {
+    node.rotPieces(cluster.node(other));
+  }
+
   /** Kills the process and empties the disk. */
   public void loseDisk() {
     node.loseDisk(0);
