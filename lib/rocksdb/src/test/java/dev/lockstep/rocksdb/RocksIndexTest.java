@@ -207,7 +207,7 @@ class RocksIndexTest {
   }
 
   @Test
-  void aRebuildThatLacksAPieceAsksForAStartWhichThenSeesTheLoss() throws Exception {
+  void aStoreWhoseRebuildLacksAPieceIsLostUntilItGetsAnotherState() throws Exception {
     change(1_000);
     List<Digest> checkpoint = checkpoint(store, 1);
     damageATable();
@@ -215,8 +215,17 @@ class RocksIndexTest {
     pieces.release(Collections.nCopies(9, checkpoint.get(checkpoint.size() - 1)));
 
     assertThatThrownBy(() -> assertRange(null, null))
-        .hasMessageContainingAll("the index cannot be rebuilt", "start the replica again");
-    assertThatThrownBy(() -> restart(1, checkpoint)).hasMessageStartingWith("there is no piece");
+        .hasMessageContaining("the index cannot be rebuilt");
+    assertThat(store.isLost()).isTrue();
+
+    store.abandon();
+    for (byte[] key : expected.keySet()) {
+      expected.put(key, new byte[400]);
+      onHeap.put(key, new byte[400]);
+    }
+    store.restore(2, checkpoint(onHeap, 2), in -> {});
+    change(200);
+    assertRange(null, null);
   }
 
   @Test

@@ -3,7 +3,6 @@ package dev.lockstep.benchmarks.scenario;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.storage.LogReader;
 import dev.lockstep.testkit.process.ProcessCluster;
-import dev.lockstep.testkit.process.ReplicaHandle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -13,11 +12,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -183,39 +180,6 @@ final class DiskDecay {
       bytes.write(ByteBuffer.wrap(new byte[] {(byte) ~one.get(0)}), at);
     } catch (NoSuchFileException droppedMeanwhile) {
       // Nothing is left to damage.
-    }
-  }
-
-  /** Waits for something that needs the replicas. */
-  interface Wait {
-    void run() throws IOException, InterruptedException;
-  }
-
-  /**
-   * Waits as a supervisor would. A replica that stops because it cannot rebuild its index is
-   * started again, once. Any other end is a failure.
-   */
-  static void supervise(ProcessCluster cluster, Wait wait)
-      throws IOException, InterruptedException {
-    Set<Integer> restarted = new HashSet<>();
-    while (true) {
-      try {
-        wait.run();
-        return;
-      } catch (IOException failure) {
-        int before = restarted.size();
-        for (int id = 0; id < cluster.size(); id++) {
-          ReplicaHandle replica = cluster.replica(id);
-          if (!replica.isRunning()
-              && replica.logTail().contains("the index cannot be rebuilt")
-              && restarted.add(id)) {
-            cluster.start(id);
-          }
-        }
-        if (restarted.size() == before) {
-          throw failure;
-        }
-      }
     }
   }
 

@@ -154,14 +154,14 @@ public record Torture(Path folder, int rounds, Set<Form> forms, long seed) {
       Optional<String> problem = Optional.empty();
       try {
         for (int id : correct) {
-          DiskDecay.supervise(cluster, () -> cluster.awaitHealthy(id, PATIENCE));
+          cluster.awaitHealthy(id, PATIENCE);
         }
         back = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started);
         for (int id : correct) {
-          DiskDecay.supervise(cluster, () -> cluster.awaitCaughtUp(id, PATIENCE));
+          cluster.awaitCaughtUp(id, PATIENCE);
         }
         if (forms.contains(Form.DECAY)) {
-          DiskDecay.supervise(cluster, () -> DiskDecay.awaitRepairs(cluster, PATIENCE));
+          DiskDecay.awaitRepairs(cluster, PATIENCE);
         }
       } catch (IOException e) {
         problem = Optional.of(String.valueOf(e.getMessage()));
@@ -194,7 +194,7 @@ public record Torture(Path folder, int rounds, Set<Form> forms, long seed) {
     DiskDecay decay = new DiskDecay(cluster, random);
     if (round % 3 == 2) {
       String done = decay.strike(true);
-      DiskDecay.supervise(cluster, () -> DiskDecay.awaitRepairs(cluster, PATIENCE));
+      DiskDecay.awaitRepairs(cluster, PATIENCE);
       cluster.killAll();
       return done;
     } else if (round % 3 == 1) {

@@ -150,7 +150,9 @@ public final class ReplicaAssembly {
             covered,
             (part, done) ->
                 protocol.loop().execute(() -> protocol.replay(core, ports, state, part, done)));
-    serviceWatch.onReplayed(given);
+    if (!executor.hasLostState()) {
+      serviceWatch.onReplayed(given);
+    }
     environment.await(
         CompletableFuture.runAsync(() -> protocol.start(core, ports, state), protocol.loop()),
         Environment.FOREVER);
@@ -204,6 +206,9 @@ public final class ReplicaAssembly {
             environment,
             results -> loop.execute(() -> take(results)),
             failStop::stop);
+    if (stored != null) {
+      stored.onLost(() -> executor.hand(List.of())); // an idle one must notice too
+    }
     serviceWatch = new ServiceWatch(given, environment, log, stored, executor, failStop::stop);
     serviceWatch.bindTo(registry);
     signatures =

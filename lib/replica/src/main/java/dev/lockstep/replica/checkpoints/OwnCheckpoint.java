@@ -122,7 +122,7 @@ public final class OwnCheckpoint {
         written = true;
       } catch (Throwable e) {
         // Whatever it was, half a state must be found by nobody, nor the log be cut behind it.
-        if (isUnwanted()) {
+        if (isUnwanted() || (snapshot instanceof StoredState.Captured state && state.isLost())) {
           discard();
         } else if (content.failure != null) {
           throw content.failure;

@@ -39,7 +39,7 @@ public final class TransferProgress {
         since = clock.getAsLong();
         nextLine = since + PERIOD;
         LOG.info(
-            "replica {} instance {}: too far behind the other replicas' logs; starting"
+            "replica {} instance {}: the other replicas' logs cannot bring it up to date; starting"
                 + " a state transfer",
             self,
             lastDelivered);

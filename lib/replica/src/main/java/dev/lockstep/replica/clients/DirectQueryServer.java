@@ -32,6 +32,7 @@ import dev.lockstep.replica.runtime.ReplicaCounters;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -201,8 +202,11 @@ public final class DirectQueryServer {
      *
      * @param verified false from the start of an install, which the core learns of only at its end
      */
-    public int execute(MessageContext context, boolean verified) {
-      DirectQuery.Answer answer = verified ? ask(context) : DirectQuery.Answer.later();
+    public int execute(MessageContext context, BooleanSupplier verified) {
+      DirectQuery.Answer given = verified.getAsBoolean() ? ask(context) : null;
+      // The service may have lost its state in this very query.
+      DirectQuery.Answer answer =
+          given != null && verified.getAsBoolean() ? given : DirectQuery.Answer.later();
       protocol.post(core -> onExecuted(core, context.instance(), answer));
       return answer.payload().length;
     }

@@ -128,6 +128,7 @@ public final class ServiceExecutor {
   private final ReadQueue reads = new ReadQueue(accounts, results::add);
 
   private final TentativeBatches tentative;
+  private final StateLoss loss;
   private DeliveryRule rule = DeliveryRule.STANDARD;
   private KeyTable keys = new KeyTable(rule);
   public final VersionInForce inForce = new VersionInForce();
@@ -179,6 +180,7 @@ public final class ServiceExecutor {
             && service instanceof SingleExecutable single
             && single.isQuick();
     tentative = new TentativeBatches(state);
+    loss = new StateLoss(state, results::add, this::onLost);
     migrationUndo = new MigrationUndo(state);
     effects = new EffectDigests(service, null, digest -> {});
     versions = new ServiceVersions(service, onFatal);
@@ -397,7 +399,7 @@ public final class ServiceExecutor {
   }
 
   private void endTurn() {
-    timer.review(last, failures);
+    loss.attempt(() -> timer.review(last, failures));
     executeReads();
     if (!results.isEmpty()) {
       handOver(List.copyOf(results));
@@ -429,25 +431,48 @@ public final class ServiceExecutor {
     while (room > 0 && hasWork()) {
       Work work = begun.next();
       if (work instanceof Stop) {
-        tentative.close();
-        effects.onStop();
+        loss.attempt(tentative::close);
+        loss.attempt(effects::onStop);
         return false;
       } else if (work instanceof Restore restore) {
         begin(restore);
-      } else if (work instanceof Fix fix) {
-        fix(fix.taking());
-      } else if (work instanceof Verified) {
-        thrown.setVerified(true);
-        state.onVerified();
-      } else if (work instanceof Query query) {
-        reads.add(query, clock.getAsLong());
       } else {
-        Result result = execute(work);
-        results.add(result);
-        room -= result.bytes();
+        int before = results.size();
+        loss.attempt(work, () -> carryOut(work));
+        room -= bytesOf(results.subList(before, results.size()));
       }
     }
     return true;
+  }
+
+  private void carryOut(Work work) {
+    if (work instanceof Fix fix) {
+      fix(fix.taking());
+    } else if (work instanceof Verified) {
+      thrown.setVerified(true);
+      state.onVerified();
+    } else if (work instanceof Query query) {
+      reads.add(query, clock.getAsLong());
+    } else {
+      results.add(execute(work));
+    }
+  }
+
+  /** Drops what belongs to the lost state, and to the batch that the loss has interrupted. */
+  private void onLost() {
+    marker.leave();
+    reads.dropAll();
+    tentative.close();
+    keys.rollBack(0);
+    effects.rollBack(0);
+    effects.onInstall();
+    thrown.setVerified(false);
+    state.onUnverified();
+  }
+
+  /** Whether the service has no state until one is installed. Any thread. */
+  public boolean hasLostState() {
+    return loss.isLost();
   }
 
   /** Takes the next bundle if it is time to. */
@@ -473,7 +498,9 @@ public final class ServiceExecutor {
       if (query == null) {
         return;
       }
-      int bytes = serve(query);
+      int[] served = {0};
+      loss.attempt(query, () -> served[0] = serve(query));
+      int bytes = served[0];
       room -= bytes;
       running.setRelease(null);
       marker.leave();
@@ -493,6 +520,7 @@ public final class ServiceExecutor {
       if (e instanceof OutOfMemoryError) {
         LOG.error("replica {}: its heap is too small for its checkpoint", self, e);
       }
+      loss.look();
       restore.done().completeExceptionally(e);
     }
   }
@@ -510,11 +538,14 @@ public final class ServiceExecutor {
 
   private void fix(OwnCheckpoint taking) {
     try {
-      effects.onCheckpoint(taking);
-      migrationUndo.onCheckpoint(taking);
       taking.setHostPart(inForce.fix(taking.instance(), keys.fix()));
       taking.onFixed(tentative.deliveredState());
+      effects.onCheckpoint(taking);
+      migrationUndo.onCheckpoint(taking);
     } catch (Throwable e) {
+      if (loss.look()) {
+        return;
+      }
       LOG.error(
           "replica {} instance {}: the service's snapshot() failed", self, taking.instance(), e);
       onFatal.accept("the service's snapshot() failed at instance " + taking.instance() + ": " + e);
@@ -551,7 +582,7 @@ public final class ServiceExecutor {
       }
       startAfter(install.instance(), install.timeMicros());
       startIn(install.serviceVersion(), install.rulesVersion());
-      return new Installed(install.instance(), installed);
+      return new Installed(install.instance(), installed && loss.onInstalled());
     }
     throw new IllegalArgumentException("nothing that has a result: " + work);
   }
@@ -564,9 +595,13 @@ public final class ServiceExecutor {
     marker.enter(context, 1);
     running.setRelease(context);
     if (query.directOrNull() != null) {
-      return query.directOrNull().execute(context, thrown.isVerified());
+      return query.directOrNull().execute(context, () -> !loss.look() && thrown.isVerified());
     }
     ServiceResult result = readExecution.execute(query.client(), query.request(), context);
+    if (loss.look()) { // the service may have caught the error
+      results.add(new ServiceWork.Throttled(query, true));
+      return 0;
+    }
     listener.onRead(query.request(), result);
     long time = context.wasTimeRead() ? last.timestampMicros() : -1;
     results.add(new Read(query.client(), query.request(), query.replier(), result, time));

@@ -121,4 +121,7 @@ public final class ServiceWork {
   public record Throttled(Query query, boolean dropped) implements Result {}
 
   public record Installed(long instance, boolean done) implements Result {}
+
+  /** The service has no state. Later results are empty, until another state is installed. */
+  public record StateLost() implements Result {}
 }

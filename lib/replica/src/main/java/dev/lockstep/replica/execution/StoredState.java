@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +46,7 @@ public final class StoredState implements Recoverable {
   private final boolean onDisk;
   private final Index index;
   private final SegmentQueue queue;
+  private volatile @Nullable Runnable onLost;
   private long toldAt;
 
   /** Opens the index; the log's lock must be held. */
@@ -70,9 +72,25 @@ public final class StoredState implements Recoverable {
         environment,
         task -> thread.later("writing a segment", task::run),
         failure -> {
-          LOG.error("replica {}: its store failed", self, failure);
-          onFatal.accept("the store failed: " + failure);
+          Runnable listener = onLost;
+          if (listener != null && store.isLost()) {
+            LOG.error("replica {}: {}; it needs another state", self, failure.getMessage());
+            listener.run();
+          } else {
+            LOG.error("replica {}: its store failed", self, failure);
+            onFatal.accept("the store failed: " + failure);
+          }
         });
+  }
+
+  /** From now on, an index that cannot be rebuilt is not fatal. The listener hears of it. */
+  public void onLost(Runnable listener) {
+    onLost = listener;
+  }
+
+  /** Whether that has happened, and the store is not abandoned yet. Any thread. */
+  boolean isLost() {
+    return onLost != null && store.isLost();
   }
 
   public Index index() {
@@ -191,7 +209,7 @@ public final class StoredState implements Recoverable {
   }
 
   /** Writes the first pieces of a checkpoint, and names the others. On the checkpoint thread. */
-  public static final class Captured implements Snapshot {
+  public final class Captured implements Snapshot {
     private final long instance;
     private final RollingStore.Capture capture;
     private final Snapshot own;
@@ -206,6 +224,11 @@ public final class StoredState implements Recoverable {
     @Override
     public void writeTo(OutputStream out) throws IOException {
       segments = capture.write(instance, own, out);
+    }
+
+    /** Whether it cannot be written, because the state is lost. */
+    public boolean isLost() {
+      return StoredState.this.isLost();
     }
 
     /** The pieces that follow what {@link #writeTo} wrote. */

@@ -71,6 +71,9 @@ public final class ProtocolLoop implements CheckpointEvents {
   /** Null but while stored decisions are executed before the start. */
   private Runnable replayed;
 
+  /** The service has lost its state before the start. */
+  private boolean startsWithoutState;
+
   /** A turn is under way: its end is in the loop's queue. */
   private boolean inTurn;
 
@@ -134,6 +137,9 @@ public final class ProtocolLoop implements CheckpointEvents {
     replayed = null;
 
     guarded(() -> replica.start(state, nowMicros(), wallMicros()));
+    if (startsWithoutState) {
+      guarded(replica::onStateLost);
+    }
     inTurn = true;
     endTurn();
   }
@@ -345,11 +351,13 @@ public final class ProtocolLoop implements CheckpointEvents {
 
   /** Results of one bundle of work of the executor. */
   public void onResults(List<ServiceWork.Result> results) {
-    if (replayed != null) {
+    if (ports == null) {
       for (ServiceWork.Result result : results) {
-        ServiceWork.Executed executed = (ServiceWork.Executed) result;
-        guarded(() -> replica.onExecuted(executed.instance(), executed.results()));
-        replayed.run();
+        if (result instanceof ServiceWork.Executed executed) {
+          guarded(() -> replica.onExecuted(executed.instance(), executed.results()));
+          replayed.run();
+        }
+        startsWithoutState |= result instanceof ServiceWork.StateLost;
       }
       return;
     }
@@ -378,6 +386,8 @@ public final class ProtocolLoop implements CheckpointEvents {
               }
             } else if (result instanceof ServiceWork.Installed installed) {
               core.onInstalled(installed.instance(), installed.done());
+            } else if (result instanceof ServiceWork.StateLost) {
+              core.onStateLost();
             }
           }
         });

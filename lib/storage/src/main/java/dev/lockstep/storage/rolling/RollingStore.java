@@ -257,6 +257,7 @@ public final class RollingStore implements SortedStore {
   /** The checksum of the writes since the last call, without those that were reverted. */
   public long takeChecksum() {
     requireWhole();
+    writer.requireWorking(); // the service may have caught the error
     long taken = checksum;
     checksum = Checksums.START;
     return taken;
@@ -420,7 +421,11 @@ public final class RollingStore implements SortedStore {
         current.requireWorking();
         SegmentQueue queue = current.queue();
         new Front(markedSize, markedBytes, queue.segments(), copy).writeTo(front, own, pieceBytes);
-        queue.saveImage(instance);
+        try {
+          queue.saveImage(instance);
+        } catch (LostIndexException lost) {
+          throw current.fail(lost);
+        }
         return queue.pieces();
       };
     }
@@ -469,6 +474,21 @@ public final class RollingStore implements SortedStore {
     if (in.read() >= 0) {
       throw new IOException("the service did not read its snapshot to the end");
     }
+  }
+
+  /** Whether it has failed because its index is damaged and cannot be rebuilt. Any thread. */
+  public boolean isLost() {
+    return writer.isLost();
+  }
+
+  /**
+   * Gives up the state of a store that {@link #isLost}. Only {@link #restore} may follow. The
+   * pieces stay until then, because the next state may need them.
+   */
+  public void abandon() {
+    writer.reset();
+    isWriting = false;
+    forgetChanges();
   }
 
   /** Returns to the state of a new store. */

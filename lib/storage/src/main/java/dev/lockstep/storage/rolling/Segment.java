@@ -86,6 +86,9 @@ final class Segment {
         entry.writeTo(out);
         taken += entry.bytes();
       }
+    } catch (LostIndexException lost) {
+      pieces.release(digests);
+      throw lost;
     }
     for (; change != null; change = changed.next()) {
       change.writeTo(out);

@@ -49,11 +49,7 @@ public final class SegmentQueue {
     try {
       apply(segments);
     } catch (LogException lostPiece) {
-      throw new LogException(
-          "the index cannot be rebuilt, because "
-              + lostPiece.getMessage()
-              + "; start the replica again, and it looks for another state",
-          lostPiece);
+      throw new LostIndexException(lostPiece);
     }
   }
 
@@ -105,9 +101,12 @@ public final class SegmentQueue {
       dropped++;
     }
     segments = List.copyOf(all.subList(dropped, all.size()));
-    // Only now, so that a rebuild after this write has the changes too.
-    index().write(changes.byKey.values());
-    pieces.release(piecesOf(all.subList(0, dropped)));
+    try {
+      // Only now, so that a rebuild after this write has the changes too.
+      index().write(changes.byKey.values());
+    } finally {
+      pieces.release(piecesOf(all.subList(0, dropped)));
+    }
   }
 
   /** Saves the index, so that a start from the checkpoint at this instance need not rebuild it. */

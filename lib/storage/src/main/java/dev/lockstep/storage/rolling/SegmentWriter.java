@@ -69,6 +69,17 @@ final class SegmentWriter {
     requireWorking();
   }
 
+  /** Whether the failure is that the index cannot be rebuilt. Any thread. */
+  boolean isLost() {
+    return failure instanceof LostIndexException;
+  }
+
+  /** Waits for the thread, and works again. */
+  void reset() {
+    environment.join(CompletableFuture.runAsync(() -> {}, thread));
+    failure = null;
+  }
+
   /** A checkpoint that lacks a segment must never be written. */
   void requireWorking() {
     Throwable cause = failure;

@@ -28,6 +28,10 @@ public final class LogChecker implements Observer {
   private record Session(ClientId client, long id) {}
 
   private final long[] delivered;
+
+  /** Damage has taken its state while it ran, so its next one may be earlier (RULES 50). */
+  private final boolean[] hasLostState = new boolean[Groups.REPLICAS];
+
   private final List<Delivery> log = new ArrayList<>();
   private final Map<Session, Long> executed = new HashMap<>();
 
@@ -39,6 +43,8 @@ public final class LogChecker implements Observer {
   public void saw(long now, Sighting sighting) {
     if (sighting instanceof Started seen) {
       started(seen.replica(), seen.state());
+    } else if (sighting instanceof Sighting.Damaged seen) {
+      hasLostState[seen.replica()] = true;
     } else if (sighting instanceof Proved seen) {
       proved(seen.replica(), seen.instance());
     } else if (sighting instanceof Delivered seen) {
@@ -47,12 +53,13 @@ public final class LogChecker implements Observer {
   }
 
   private void started(int replica, StartState state) {
+    hasLostState[replica] = false;
     delivered[replica] = state.checkpoint() == null ? 0 : state.checkpoint().instance();
   }
 
   private void proved(int replica, long instance) {
     int at = replica;
-    if (instance < delivered[at]) {
+    if (instance < delivered[at] && !hasLostState[at]) {
       throw new Violation(
           "I2",
           "replica "
@@ -63,6 +70,7 @@ public final class LogChecker implements Observer {
               + delivered[at]);
     }
     delivered[at] = instance;
+    hasLostState[at] = false;
   }
 
   private void delivered(int replica, Delivery delivery) {

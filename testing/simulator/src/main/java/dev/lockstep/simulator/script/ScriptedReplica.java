@@ -58,6 +58,11 @@ public final class ScriptedReplica {
     node.rotPieces(cluster.node(other));
   }
 
+  /** Tells its core that the service has lost its state. */
+  public void loseState() {
+    node.loseState();
+  }
+
   /** Kills the process and empties the disk. */
   public void loseDisk() {
     node.loseDisk(0);

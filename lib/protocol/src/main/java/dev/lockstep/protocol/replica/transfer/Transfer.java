@@ -81,6 +81,9 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
   /** The newest view that was decided before the state became tentative. */
   private int floorView;
 
+  /** The service has lost the state whose checkpoint is being published. */
+  private boolean isLostAgain;
+
   /**
    * @param periodMicros how often the others are asked what they have
    * @param patienceMicros how long a question may take
@@ -206,17 +209,47 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
   /** The decisions of others do not reach back. */
   public void onOutOfReach() {
     if (phases.is(Phase.NONE)) {
-      out.count(Event.TRANSFER_BEGUN);
-      out.trace("transfer", "begins");
-      candidates.begin();
-      proof.begin();
-      look("the decisions of others do not reach back");
+      begin("the decisions of others do not reach back");
     } else if (phases.is(Phase.PROVING)
         && ((decisions.isGone() || isBarred())
                 && !checkpoints.isTaking() // its hash may yet prove the state
             || decisions.isTrickling() && candidates.hasTrusted(peers.highestHeard()))) {
       giveUp("what comes after the state is gone, or comes too slowly");
     }
+  }
+
+  /**
+   * The service has no state any more (RULES 50). The others may have no checkpoint beyond the last
+   * delivery, so any will do from which this replica's log goes on. Its votes up to that delivery
+   * are dropped, so it is silent until it is there again.
+   */
+  public void onStateLost() {
+    if (out.others().isEmpty()) {
+      voice.halt("its state is lost, and there is no other replica to give it one");
+      return;
+    }
+    checkpoints.drop();
+    if (!voice.isTentative()) {
+      floor = log.firstStored() - 2;
+      floorView = views.newestDecided().id();
+      voice.onDroppedVotes(log.last());
+      voice.setTentative(true);
+    }
+    switch (phases.now()) {
+      case NONE -> begin("the service has lost its state");
+      case PROVING -> giveUp("the service has lost it");
+      case PUBLISHING -> isLostAgain = true;
+      // The state that is under way takes its place.
+      case ASKING, MANIFEST, STATE, RECEIVING, CONTENT, INSTALLING -> {}
+    }
+  }
+
+  private void begin(String why) {
+    out.count(Event.TRANSFER_BEGUN);
+    out.trace("transfer", "begins");
+    candidates.begin();
+    proof.begin();
+    look(why);
   }
 
   private void look(String why) {
@@ -513,6 +546,14 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
     Checkpoint published = proof.takePublished();
     proof.drop();
     checkpoints.forget();
+    if (isLostAgain) {
+      isLostAgain = false;
+      end("it is proved, but lost");
+      checkpoints.adopt(published);
+      floor = instance - 1;
+      begin("the service has lost its state");
+      return;
+    }
     voice.setTentative(false);
     if (voice.isHalted()) {
       return;

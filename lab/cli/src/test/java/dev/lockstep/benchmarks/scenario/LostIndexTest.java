@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 @Timeout(600)
-class TortureRestartTest {
+class LostIndexTest {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
   private static final int KEYS = 160;
   private static final int VALUE_BYTES = 90_000;
@@ -58,14 +58,15 @@ class TortureRestartTest {
   }
 
   @Test
-  void aReplicaThatCannotRebuildItsIndexFetchesAStateAtItsNextStart(@TempDir Path folder)
+  void aReplicaThatCannotRebuildItsIndexFetchesAStateWithoutARestart(@TempDir Path folder)
       throws Exception {
     try (ProcessCluster cluster =
         ProcessCluster.builder(folder, KeyValueService.class)
             .storeOnDisk()
             .durability(Durability.DURABLE)
             .checkpointPeriod(60)
-            .javaOptions("-XX:TieredStopAtLevel=1", "-DLOCKSTEP_LOG=INFO")
+            .javaOptions(
+                "-XX:TieredStopAtLevel=1", "-DLOCKSTEP_LOG=INFO", "-Dlockstep.scrub-speed=20")
             .start()) {
       KeyValueStore store = new KeyValueStore(cluster.newClient());
       writeAll(store, 0);
@@ -89,10 +90,11 @@ class TortureRestartTest {
       }
 
       cluster.start(1);
-      DiskDecay.supervise(cluster, () -> cluster.awaitCaughtUp(1, PATIENCE));
+      cluster.awaitCaughtUp(1, PATIENCE);
 
       assertThat(Files.readString(cluster.replica(1).logFile()))
           .contains("the index cannot be rebuilt", "state transfer complete");
+      DiskDecay.awaitRepairs(cluster, PATIENCE);
       cluster.kill(0);
       store.put(key(0), value(4, 0));
       for (int number = 1; number < KEYS; number++) {
