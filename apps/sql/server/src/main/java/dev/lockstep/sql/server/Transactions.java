@@ -4,6 +4,7 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.Certificate;
+import dev.lockstep.sql.message.ExportRequest;
 import dev.lockstep.sql.message.Notification;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
@@ -345,7 +346,9 @@ final class Transactions {
       changed(immediate.effect(), circumstances.timestampMicros());
     }
     // An error may name the first bad row, and replies must be equal. The master's alone will do.
-    return result.failureOrNull() == null || Weights.failsAlike(database, execute.schema(), step)
+    return result.failureOrNull() == null
+            || ExportRequest.isOfSequences(Export.requestOf(execute.step()))
+            || Weights.failsAlike(database, execute.schema(), step)
         ? new SqlReply.Result(result)
         : new SqlReply.Failed(SqlFailure.untried());
   }
