@@ -142,19 +142,19 @@ public final class Section {
   }
 
   public int integer(String key) throws ConfigException {
-    JsonNode value = required(key);
-    if (!value.isIntegralNumber() || !value.canConvertToInt()) {
+    long value = number(key);
+    if (value != (int) value) {
       throw wrong(key, "a whole number");
     }
-    return value.intValue();
+    return (int) value;
   }
 
   long number(String key) throws ConfigException {
-    JsonNode value = required(key);
-    if (!value.isIntegralNumber() || !value.canConvertToLong()) {
+    try {
+      return Long.parseLong(required(key).asText()); // templates often quote numbers
+    } catch (NumberFormatException e) {
       throw wrong(key, "a whole number");
     }
-    return value.longValue();
   }
 
   int integer(String key, int otherwise) throws ConfigException {

@@ -19,6 +19,14 @@ class FabricFileTest {
   @TempDir Path folder;
 
   @Test
+  void aNumberMayBeQuoted() throws IOException {
+    Path file = folder.resolve(FabricFile.NAME);
+    new FabricFile(List.of(), List.of()).write(folder);
+    Files.writeString(file, Files.readString(file) + "rules: \"3\"\n");
+    assertThat(FabricFile.read(file).configuredRules()).isEqualTo(RulesVersion.V3);
+  }
+
+  @Test
   void aRepeatedNodeIsRefused() throws IOException {
     List<FabricFile.Node> nodes =
         List.of(
