@@ -52,12 +52,15 @@ final class OfflineCore {
             ports);
   }
 
-  /** Keeps deliveries. Nothing is sent or stored, and each question is answered with no. */
+  /**
+   * Keeps deliveries, whatever code they are for. Nothing is sent or stored, and each other
+   * question is answered with no.
+   */
   private @Nullable Object act(Method method, Object[] arguments) {
     if (method.getName().equals("deliver")) {
       delivered.add((Delivery) arguments[0]);
     }
-    return method.getReturnType() == boolean.class ? Boolean.FALSE : null;
+    return method.getReturnType() == boolean.class ? method.getName().equals("canExecute") : null;
   }
 
   /** One delivery for each of the next decisions. */
