@@ -39,6 +39,7 @@ class BackupAccidentsTest extends KvGroupTest {
     String restore = "--accept-unvouched --set-aside --replace 0," + first;
     if (Files.exists(group.path("g/replica-2"))) {
       assertThat(group.refused(RESTORE + restore)).contains("may be made up", "--trust", "--until");
+      assertThat(group.refused(RESTORE + restore + " --trust 2")).contains("are of replicas [1]");
       assertThat(group.ok(RESTORE + restore + " --trust 1 --dry-run")).contains("were a quorum");
       LostDecision.ofLastCall(group, 2, 0);
       group.ok("backup @g/replica-2 @other --no-require-recent");

@@ -31,6 +31,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -84,6 +86,7 @@ final class RestoreProcedure {
   int run() throws IOException {
     List<Backup> given = Backup.openSurvivors(backup, choices.survivors());
     Backup saved = given.get(0);
+    requireBackupsOfTrusted(given);
     ClusterDirectory target = ClusterDirectory.open(directory);
     if (Provenance.followsUnknownRestore(saved, target)) {
       out.printf(
@@ -216,6 +219,17 @@ final class RestoreProcedure {
           .verifier()
           .client(
               request.client(), Statements.request(name, request.digest()), request.signature());
+    }
+  }
+
+  private void requireBackupsOfTrusted(List<Backup> given) throws IOException {
+    Set<Integer> sources = new TreeSet<>();
+    for (Backup each : given) {
+      sources.add(each.log().header().replica());
+    }
+    if (!sources.containsAll(choices.trusted())) {
+      throw new IOException(
+          "--trust names " + choices.trusted() + ", but the backups are of replicas " + sources);
     }
   }
 
