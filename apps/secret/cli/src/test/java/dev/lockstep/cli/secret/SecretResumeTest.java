@@ -31,7 +31,8 @@ class SecretResumeTest extends GroupTest {
     assertThat(group.ok("secret resume @g")).contains("can be read");
     group.ok("secret put @g key @value");
     group.refused("secret put @g key @value --if-version 1");
-    assertThat(group.ok("secret get @g key")).contains("v");
+    group.ok("secret get @g key --out @read");
+    assertThat(group.path("read")).hasContent("v");
 
     loseData(0, 1, 2, 3);
     restore("@unvouched", "--accept-unvouched");

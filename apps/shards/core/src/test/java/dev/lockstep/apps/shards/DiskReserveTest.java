@@ -15,7 +15,8 @@ class DiskReserveTest {
     assertThat(Operation.values())
         .filteredOn(each -> each.access() != Operation.Access.DIRECT)
         .filteredOn(each -> !service.mayUseReserve(each.with(new byte[0])))
-        .containsExactly(Operation.CALL, Operation.EXPECT, Operation.ADOPT);
+        .containsExactly(
+            Operation.CALL, Operation.EXPECT, Operation.ADOPT, Operation.CALL_IN_TENURE);
   }
 
   @Test
