@@ -210,7 +210,8 @@ class SecretLeakTest extends GroupTest {
 
   /** Those of the keys and of the requests. */
   private static List<String> hashesOfKeyedCommands(String all) {
-    String sample = text(KeyedCommand.of("key", new byte[0], new byte[0]));
+    String sample =
+        text(KeyedCommand.withDeadline(KeyedCommand.of("key", new byte[0], new byte[0])));
     String start = sample.substring(0, sample.length() - 2 * HASH_BYTES);
     List<String> hashes = new ArrayList<>();
     for (int at = all.indexOf(start); at >= 0; at = all.indexOf(start, at + 1)) {

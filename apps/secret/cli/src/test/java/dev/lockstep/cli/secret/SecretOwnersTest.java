@@ -103,7 +103,7 @@ class SecretOwnersTest extends GroupTest {
     assertThat(group.run(combine + "@g/replica-0.share").err()).contains("too few");
     group.ok(combine + "@g/replica-1.share");
     assertThat(group.path("found")).hasContent("hunter2");
-    String restore = "restore @b @g --forget-later-decisions --replace 2,3 --accept-unvouched";
+    String restore = "restore @b @g --forget-later-decisions --accept-unvouched --replace 2,3";
     assertThat(group.refused(restore + ",1")).contains("'db/root' would keep 1 shares");
     group.ok(restore);
     replicas.follow();
