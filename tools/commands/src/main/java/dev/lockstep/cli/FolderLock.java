@@ -10,6 +10,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileOwnerAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -59,7 +60,9 @@ public final class FolderLock implements Closeable {
 
   private static FileChannel open(Path file, Path folder) throws IOException {
     try {
-      Files.createFile(file);
+      // Whoever can open it can hold the lock.
+      Files.createFile(
+          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
       giveToOwner(file, folder);
     } catch (FileAlreadyExistsException ignored) {
       // It is never deleted, because two commands could then lock different files.
