@@ -62,7 +62,7 @@ class ChangedResultsTest extends GroupTest {
   void aRestoreKeepsTheDigests() throws Exception {
     runFirstVersion("");
     Shop.build(group, "v2", Shop.ANY_STEP + " n++;");
-    group.ok("backup @g/replica-0 @b");
+    group.ok("backup @g/replica-0 @b --no-require-recent");
     loseData(0);
     group.ok("restore @b @g --forget-later-decisions");
     assertThat(group.refused(START_V2)).contains("gives other writes than");
