@@ -46,7 +46,7 @@ final class Jvms implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
-                "-Xmx400m",
+                "-Xmx1g", // as that of the tests, for which init has chosen the quota
                 "-cp",
                 classPath,
                 Main.class.getName()));
