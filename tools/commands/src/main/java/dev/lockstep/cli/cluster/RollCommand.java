@@ -109,6 +109,8 @@ public final class RollCommand implements Callable<Integer> {
             nodes, service, trial, restart, pause, timeout, spec.commandLine().getOut());
     if (isRemote) {
       roll.rollGroup(folder, backup);
+    } else if (restart != null) {
+      roll.rollLocal(folder); // that command stops and starts the replicas, perhaps with 'up'
     } else {
       FolderLock lock = FolderLock.take(directory.path());
       try (lock) {
