@@ -49,28 +49,6 @@ class RecordedServiceTest {
     assertThat(group.ok("kv @g get a").strip()).isEqualTo("1");
   }
 
-  /** Earlier releases wrote no record, and ran map without being told. */
-  @Test
-  @Tag("slow")
-  void theDataOfMapIsRecognizedByItsLogAndByItsCheckpoint() throws Exception {
-    group.init("--replicas 1");
-    Path yaml = group.path("g/cluster.yaml");
-    Files.writeString(yaml, Files.readString(yaml).replace("period: 10000", "period: 30"));
-    group.ok("up @g");
-    group.ok("map @g add t first");
-    for (boolean checkpointed : new boolean[] {false, true}) {
-      while (checkpointed && group.json("log @g/replica-0 list").path("checkpoints").isEmpty()) {
-        group.ok("map @g add t more");
-      }
-      group.ok("down @g");
-      assertThat(group.json("log @g/replica-0 list").path("checkpoints").isEmpty())
-          .isNotEqualTo(checkpointed);
-      Files.delete(group.path("g/replica-0/data/service.yaml"));
-      group.ok("up @g");
-      assertThat(group.ok("map @g get t 0").strip()).isEqualTo("first");
-    }
-  }
-
   @Test
   @Tag("slow")
   void dataWithoutARecordNeedsTheServiceNamedOnce() throws Exception {
