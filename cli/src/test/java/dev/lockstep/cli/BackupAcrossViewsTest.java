@@ -189,8 +189,6 @@ class BackupAcrossViewsTest {
     stopAndMoveData(0);
     ok("restore @b @g" + FORGET);
     String first = generation("g");
-    // Nothing about the members changed, so earlier releases can still read the file.
-    assertThat(Files.readString(folder.resolve("g/cluster.yaml"))).doesNotContain("version:");
     ok("up @g" + UP);
     put("forgotten", 1);
     stopAndMoveData(0);

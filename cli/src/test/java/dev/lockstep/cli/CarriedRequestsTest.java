@@ -124,7 +124,7 @@ class CarriedRequestsTest extends GroupTest {
     assertThat(group.ok("ledger quota @g")).contains("77");
     for (int id : List.of(1, 2, 4, 5)) {
       assertThat(ReleaseMark.version(group.path("g/replica-" + id + "/replica.yaml")))
-          .isEqualTo(RulesVersion.FOURTH);
+          .isEqualTo(RulesVersion.NEWEST);
     }
     audit(" --service kv");
   }

@@ -65,8 +65,9 @@ public class HeapFillingReadTest extends GroupTest {
           assertThatThrownBy(() -> client.service().read(Long.MAX_VALUE))
               .as(replica.output())
               .hasMessageContaining("the service threw");
-          assertThat(proxy.invokeOrdered("read 1000000000".getBytes(StandardCharsets.UTF_8)))
-              .isEmpty();
+          assertThatThrownBy(
+                  () -> proxy.invokeOrdered("read 1000000000".getBytes(StandardCharsets.UTF_8)))
+              .hasMessageContaining("the service threw java.lang.OutOfMemoryError");
           assertThat(client.service().write(3)).isEqualTo(3);
         }
         client.callAsync(hoard -> hoard.write(Long.MAX_VALUE));

@@ -112,14 +112,15 @@ class EtcdCommandsTest {
     Await.until("the events", () -> shell.log("watch").contains("third"));
     assertThat(shell.log("watch")).isEqualTo("PUT\nk\nfirst\nPUT\nk\nsecond\nPUT\nk\nthird\n");
     group.ok("etcd down @g");
-    group.ok("backup @g/replica-4 @b");
+    group.ok("backup @g/replica-4 @b --no-require-recent");
     up();
     shell.run("etcdctl put k forgotten");
     group.ok("etcd down @g");
     for (int id = 1; id <= 4; id++) {
       Files.move(group.path("g/replica-" + id + "/data"), group.path("old-" + id));
     }
-    assertThat(group.ok("restore @b @g --forget-later-decisions")).contains("revision jumps ahead");
+    assertThat(group.ok("restore @b @g --accept-unvouched --forget-later-decisions"))
+        .contains("revision jumps ahead");
     up();
     assertThat(shell.run("etcdctl get k; etcdctl lease list; ! etcdctl get k --rev 5"))
         .startsWith("k\nthird\nfound 1 leases")

@@ -17,6 +17,7 @@ import dev.lockstep.apps.etcd.proto.RangeRequest;
 import dev.lockstep.apps.etcd.proto.RangeResponse;
 import dev.lockstep.apps.etcd.proto.UnlockRequest;
 import dev.lockstep.apps.etcd.store.EtcdError;
+import dev.lockstep.apps.etcd.store.StoreParameters;
 import dev.lockstep.histories.History;
 import dev.lockstep.histories.KvOperation;
 import dev.lockstep.testkit.byzantine.Misbehaviour;
@@ -54,7 +55,13 @@ class FaultsTest {
 
   @BeforeEach
   void begin(@TempDir Path folder) {
-    store = new ReplicatedStore(builder -> builder.onDisk(folder).checkpointPeriod(300));
+    store =
+        new ReplicatedStore(
+            builder ->
+                builder
+                    .onDisk(folder)
+                    .parameter(StoreParameters.QUOTA, "128MiB")
+                    .checkpointPeriod(300));
   }
 
   @AfterEach
