@@ -119,7 +119,7 @@ class StoredServiceTest {
       for (; count < 150; count++) {
         order(cluster, "large");
       }
-      order(cluster, "throw");
+      assertThatThrownBy(() -> order(cluster, "throw")).hasMessageContaining("ArithmeticException");
       cluster.kill(3);
       cluster.restart(3);
       for (; !cluster.replica(3).status().isHealthy(); count++) {
