@@ -8,9 +8,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restored database replays a log whose signatures were made before the restore. */
 @Tag("slow")
@@ -24,11 +25,12 @@ class SqlRestoreTest {
     return output.out();
   }
 
-  @Test
-  void vouchedTransactionsAndTheUpgradeOfTheRulesAreRestored() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"h2", "postgres"})
+  void vouchedTransactionsAndTheUpgradeOfTheRulesAreRestored(String engine) throws IOException {
     String shop = folder.resolve("shop").toString();
     String backup = folder.resolve("backup").toString();
-    try (SqlProcesses processes = new SqlProcesses(folder, "h2")) {
+    try (SqlProcesses processes = new SqlProcesses(folder, engine)) {
       processes.startAll();
       processes.awaitHealth(() -> false);
       run(

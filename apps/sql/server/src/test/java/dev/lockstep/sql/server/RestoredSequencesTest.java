@@ -22,6 +22,7 @@ class RestoredSequencesTest {
   void onH2() throws Exception {
     try (LoneReplica replica = LoneReplica.onH2(null).upgraded()) {
       check(replica);
+      checkRaising(replica);
     }
   }
 
@@ -46,6 +47,10 @@ class RestoredSequencesTest {
 
     replica.numberFloor += 1000;
     assertThat(raise(replica, Integer.MAX_VALUE).toString()).contains("no value left");
+  }
+
+  /** On PostgreSQL the statements need a committee, so SqlRestoreTest runs them there. */
+  private static void checkRaising(LoneReplica replica) throws Exception {
     for (int repetition = 0; repetition < 2; repetition++) {
       StepResult.Done done = (StepResult.Done) ((SqlReply.Result) raise(replica, 50)).result();
       for (Object[] row : done.result().rowsOrNull().rows()) {
