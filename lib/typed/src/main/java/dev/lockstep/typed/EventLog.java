@@ -3,6 +3,7 @@ package dev.lockstep.typed;
 import dev.lockstep.api.DiscardedNumbers;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.BiPredicate;
@@ -21,6 +22,13 @@ public final class EventLog<E> {
 
   /** More than one, so that a log shrinks if later code keeps fewer events. */
   private static final int REMOVED_PER_APPEND = 2;
+
+  /**
+   * The version of a span with gaps. This byte alone is then the value of the span's key, and the
+   * span is under that key followed by it. Earlier releases ignore the end of a longer value, but
+   * fail on a shorter one.
+   */
+  private static final byte[] WITH_GAPS = {2};
 
   /**
    * The log holds the positions after {@code removed}, up to {@code last}, without those that
@@ -107,8 +115,17 @@ public final class EventLog<E> {
       removed = span.skipped.following(removed);
       scope.store.delete(key(removed));
     }
-    scope.store.put(spanKey, new Span(removed, span.last, span.skipped).encode());
+    store(new Span(removed, span.last, span.skipped));
     return count;
+  }
+
+  private void store(Span span) {
+    if (span.skipped.gaps().isEmpty()) {
+      scope.store.put(spanKey, span.encode());
+    } else {
+      scope.store.put(spanKey, WITH_GAPS.clone());
+      scope.store.put(StoreLayout.join(spanKey, WITH_GAPS), span.encode());
+    }
   }
 
   /** The position of the oldest event that is kept; one more than {@link #last} if none is. */
@@ -177,6 +194,9 @@ public final class EventLog<E> {
 
   private Span span() {
     byte[] stored = scope.store.get(spanKey);
+    if (Arrays.equals(stored, WITH_GAPS)) {
+      stored = scope.store.get(StoreLayout.join(spanKey, WITH_GAPS));
+    }
     return stored == null ? new Span(0, 0, DiscardedNumbers.NONE) : Span.decode(stored);
   }
 

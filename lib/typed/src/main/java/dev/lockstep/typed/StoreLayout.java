@@ -22,7 +22,7 @@ enum StoreLayout {
    * the timer's i64 time.
    */
   ENTRY,
-  /** The value is the i64 size of a map, or the last removed and the last position of a log. */
+  /** The value is the i64 size of a map, or the span of an {@link EventLog}. */
   SIZE,
   /** With the empty name. Then a timer's i64 time, and the whole key of its entry. */
   QUEUE,

@@ -137,6 +137,18 @@ class EventLogTest {
   }
 
   @Test
+  void aSpanWithGapsHasAVersionInPlaceOfTheNumbersThatEarlierReleasesRead() {
+    byte[] key = StoreLayout.SIZE.prefix("said");
+    say(3);
+    contexts.restored();
+    chat.trim(1);
+    assertThat(host.store().get(key)).isEqualTo(StoreLayout.bytes(1, 3));
+    long next = chat.say("new");
+    assertThat(host.store().get(key)).containsExactly(2);
+    assertThat(positions(1, 10)).containsExactly(2L, 3L, next);
+  }
+
+  @Test
   void requestsAreCheckedAndBounded() {
     Invoker stranger = contexts.invoker(service, STRANGER, (to, push) -> {});
     assertRefused(EventReader.ofJson("said", stranger), 9, 1, "forbidden");

@@ -44,4 +44,19 @@ class RestoredVersionsTest {
     }
     assertThat(store.compareAndSet(KEY, Expectation.version(discarded), KEY).done()).isTrue();
   }
+
+  @Test
+  void onlyASnapshotWithSkippedVersionsHasVersion3() throws IOException {
+    int versionAt = Short.BYTES + "lockstep/kv".length();
+    service.setFirstQuota(1000);
+    store.put(KEY, KEY);
+    contexts.restored();
+    assertThat(snapshot()[versionAt]).isEqualTo((byte) 1);
+    store.put(KEY, KEY);
+    byte[] skipping = snapshot();
+    assertThat(skipping[versionAt]).isEqualTo((byte) 3);
+    service.restore(new ByteArrayInputStream(skipping));
+    assertThat(snapshot()).isEqualTo(skipping);
+    assertThat(service.quotaBytes()).hasValue(1000);
+  }
 }

@@ -179,13 +179,21 @@ public abstract class QuotaService extends CommandService implements StateSize, 
 
   /** The header of a snapshot of the current state. */
   protected final SnapshotHeader snapshotHeader() {
-    long frozenSerial = serial;
-    long frozenQuota = quota;
-    if (frozenSerial == 0) {
+    if (serial == 0) {
       return stream -> new SnapshotOutput(stream, name, SNAPSHOT_WITHOUT_QUOTA);
     }
+    return snapshotHeader(SNAPSHOT_WITH_QUOTA);
+  }
+
+  /**
+   * The header for a subclass's own version, from 3 on. It has the fields of version 2, which are
+   * both 0 if the quota was never set.
+   */
+  protected final SnapshotHeader snapshotHeader(int version) {
+    long frozenSerial = serial;
+    long frozenQuota = serial == 0 ? 0 : quota;
     return stream -> {
-      SnapshotOutput out = new SnapshotOutput(stream, name, SNAPSHOT_WITH_QUOTA);
+      SnapshotOutput out = new SnapshotOutput(stream, name, version);
       out.i64(frozenSerial);
       out.i64(frozenQuota);
       return out;
@@ -206,12 +214,18 @@ public abstract class QuotaService extends CommandService implements StateSize, 
 
   /** Reads the header of a snapshot and resets the size; {@link #restored} adds each entry. */
   protected final SnapshotInput beginRestore(InputStream stream) throws IOException {
-    SnapshotInput in = new SnapshotInput(stream, name, SNAPSHOT_WITHOUT_QUOTA, SNAPSHOT_WITH_QUOTA);
-    boolean withQuota = in.version() == SNAPSHOT_WITH_QUOTA;
+    return beginRestore(stream, SNAPSHOT_WITH_QUOTA);
+  }
+
+  /** As {@link #beginRestore(InputStream)}, for a subclass with versions of its own. */
+  protected final SnapshotInput beginRestore(InputStream stream, int newest) throws IOException {
+    SnapshotInput in = new SnapshotInput(stream, name, SNAPSHOT_WITHOUT_QUOTA, newest);
+    boolean withQuota = in.version() >= SNAPSHOT_WITH_QUOTA;
     serial = withQuota ? in.count() : 0;
-    quota = withQuota ? in.count() : firstQuota;
+    long stored = withQuota ? in.count() : 0;
+    quota = serial > 0 ? stored : firstQuota;
     size = 0;
-    if (withQuota && serial == 0) {
+    if (serial == 0 && (stored != 0 || in.version() == SNAPSHOT_WITH_QUOTA)) {
       throw in.refuse("it has a quota that was never set");
     }
     return in;

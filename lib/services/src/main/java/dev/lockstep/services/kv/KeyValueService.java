@@ -44,8 +44,8 @@ public final class KeyValueService extends QuotaService {
   /** What an entry counts towards the quota beside its key and value. Must never change. */
   private static final int ENTRY_HEAP_BYTES = 96;
 
-  /** Only a restore takes versions this far. */
-  private static final long RESTORED_VERSIONS = 1L << 48;
+  /** Ends with the versions that restores have skipped. Written only if there are any. */
+  private static final int SNAPSHOT_WITH_GAPS = 3;
 
   private static final long COUNTED_BYTES_MAX = 256L << 20;
 
@@ -367,23 +367,24 @@ public final class KeyValueService extends QuotaService {
    * {@inheritDoc}
    *
    * <p>Takes constant time. i64 last version, i64 number of entries, then the entries in the order
-   * of their keys: bytes key, bytes value, i64 version. Entries in a store are not listed. If the
-   * last version is 2^48 or more, an i64 count and that many pairs of i64 follow: the versions
-   * before and after each jump.
+   * of their keys: bytes key, bytes value, i64 version. Entries in a store are not listed. In a
+   * snapshot of version 3, an i64 count and that many pairs of i64 follow: the versions before and
+   * after each jump.
    */
   @Override
   public Snapshot snapshot() {
     Entries.Frozen frozen = entries.freeze();
     long frozenVersion = lastVersion;
     DiscardedNumbers frozenSkipped = skipped;
-    SnapshotHeader header = snapshotHeader();
+    boolean hasGaps = !skipped.gaps().isEmpty();
+    SnapshotHeader header = hasGaps ? snapshotHeader(SNAPSHOT_WITH_GAPS) : snapshotHeader();
     Runnable quota = quotaReverter();
     Snapshot content =
         stream -> {
           SnapshotOutput out = header.writeTo(stream);
           out.i64(frozenVersion);
           frozen.writeTo(out);
-          if (frozenVersion >= RESTORED_VERSIONS) {
+          if (hasGaps) {
             out.i64(frozenSkipped.gaps().size());
             for (DiscardedNumbers.Gap gap : frozenSkipped.gaps()) {
               out.i64(gap.kept());
@@ -403,7 +404,7 @@ public final class KeyValueService extends QuotaService {
 
   @Override
   public void restore(InputStream stream) throws IOException {
-    SnapshotInput in = beginRestore(stream);
+    SnapshotInput in = beginRestore(stream, SNAPSHOT_WITH_GAPS);
     entries.beginRestore();
     if (entries instanceof StoreEntries kept) {
       restored(kept.cost(ENTRY_HEAP_BYTES));
@@ -426,7 +427,7 @@ public final class KeyValueService extends QuotaService {
       before = key;
     }
     List<DiscardedNumbers.Gap> gaps = new ArrayList<>();
-    for (long left = lastVersion >= RESTORED_VERSIONS ? in.count() : 0; left > 0; left--) {
+    for (long left = in.version() == SNAPSHOT_WITH_GAPS ? in.count() : 0; left > 0; left--) {
       gaps.add(new DiscardedNumbers.Gap(in.count(), in.count()));
     }
     skipped = new DiscardedNumbers(gaps);

@@ -35,15 +35,21 @@ final class Handovers {
         .toList();
   }
 
-  /** Writes nothing while there are none, as in the snapshots of earlier releases. */
-  void writeTo(ByteWriter out) {
-    times.forEach((claim, time) -> claim.writeTo(out.i64(time)));
+  boolean isEmpty() {
+    return times.isEmpty();
   }
 
-  /** Takes the rest of the input. */
-  void restore(ByteReader in) throws RefusedException {
+  /** Writes nothing while there are none, because the snapshot then has version 1. */
+  void writeTo(ByteWriter out) {
+    if (!isEmpty()) {
+      Wire.list(
+          out, times.entrySet(), (each, to) -> each.getKey().writeTo(to.i64(each.getValue())));
+    }
+  }
+
+  void restore(ByteReader in, boolean areStored) throws RefusedException {
     times.clear();
-    while (in.hasMore()) {
+    for (int left = areStored ? in.count(Long.BYTES) : 0; left > 0; left--) {
       long time = in.i64();
       times.put(Claim.read(in), time);
     }

@@ -107,6 +107,10 @@ final class Ownership {
     map = RangeMap.of(name(), 1);
   }
 
+  boolean hasHandovers() {
+    return !handovers.isEmpty();
+  }
+
   List<Claim> handovers(KeyRange keys, MessageContext context) {
     return handovers.recent(keys, context.timestampMicros());
   }
@@ -345,7 +349,7 @@ final class Ownership {
   }
 
   /** Call it after the service has restored its own state. */
-  void restore(ByteReader in) throws RefusedException {
+  void restore(ByteReader in, boolean hasHandovers) throws RefusedException {
     map = RangeMap.read(in);
     lastPlanEpoch = in.i64();
     outgoing = in.flag() ? Move.read(in) : null;
@@ -360,7 +364,7 @@ final class Ownership {
       Move plan = Move.read(in);
       expected.put(plan.source(), new Expected(plan, reserved));
     }
-    handovers.restore(in);
+    handovers.restore(in, hasHandovers);
     service.setReservedBytes(reservedBytes());
   }
 }

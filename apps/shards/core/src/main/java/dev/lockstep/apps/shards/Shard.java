@@ -56,6 +56,7 @@ public sealed class Shard
   public static final int MAX_SLICE_BYTES = 768 << 10;
 
   private static final int SNAPSHOT_FORMAT = 0x53484401; // "SHD", version 1
+  private static final int SNAPSHOT_WITH_HANDOVERS = 0x53484402;
   private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Partitionable service;
@@ -313,11 +314,12 @@ public sealed class Shard
     ByteWriter state = new ByteWriter();
     membership.writeTo(state);
     ownership.writeTo(state);
+    int format = ownership.hasHandovers() ? SNAPSHOT_WITH_HANDOVERS : SNAPSHOT_FORMAT;
     Snapshot rest = service.snapshot();
     return new Snapshot() {
       @Override
       public void writeTo(OutputStream out) throws IOException {
-        out.write(new ByteWriter().i32(SNAPSHOT_FORMAT).i32(state.size()).toByteArray());
+        out.write(new ByteWriter().i32(format).i32(state.size()).toByteArray());
         out.write(state.toByteArray());
         rest.writeTo(out);
       }
@@ -333,13 +335,15 @@ public sealed class Shard
   public void restore(InputStream in) throws IOException {
     try {
       ByteReader header = new ByteReader(in.readNBytes(2 * Integer.BYTES));
-      Wire.require(header.i32() == SNAPSHOT_FORMAT, "its format is unknown");
+      int format = header.i32();
+      Wire.require(
+          format == SNAPSHOT_FORMAT || format == SNAPSHOT_WITH_HANDOVERS, "its format is unknown");
       int length = header.i32();
       Wire.require(length >= 0, "a length is negative");
       ByteReader state = new ByteReader(in.readNBytes(length));
       service.restore(in);
       membership.restore(state);
-      ownership.restore(state);
+      ownership.restore(state, format == SNAPSHOT_WITH_HANDOVERS);
       state.end();
     } catch (RefusedException e) {
       throw new IOException("This is not a snapshot of a shard: " + e.getMessage(), e);

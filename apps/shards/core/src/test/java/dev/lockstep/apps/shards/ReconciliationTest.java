@@ -281,6 +281,16 @@ class ReconciliationTest {
   }
 
   @Test
+  void onlyASnapshotWithHandoversHasVersion2() {
+    byte[] before = a.snapshot();
+    assertThat(before).startsWith('S', 'H', 'D', 1);
+    a.move(b, range("m", null));
+    assertThat(a.snapshot()).startsWith('S', 'H', 'D', 2);
+    a.restore(before);
+    assertThat(a.snapshot()).isEqualTo(before);
+  }
+
+  @Test
   void earlierRulesKnowNoHandovers() {
     MessageContext.BatchContext batch = new MessageContext.BatchContext(1, 0, 0, 1L << 60, 0);
     MessageContext earlier =

@@ -37,15 +37,19 @@ final class Base {
   private static final Logger LOG = LoggerFactory.getLogger(Base.class);
 
   /**
-   * The format is one more than the version of the SQL rules. Each has a longer state than the one
-   * before, and from version 2 on each command has its outcome.
+   * Has the version of the SQL rules before the state, and commands may have a number floor. It is
+   * written only if one has. An earlier format is one more than the version of the rules. Each
+   * version has a longer state than the one before, and from 2 on each command has its outcome.
    */
-  private static final int FORMAT_MAX = Ability.LATEST_VERSION + 1;
+  private static final int FORMAT_WITH_FLOORS = 7;
 
   /** Its state ends before the number of advisory locks. */
   private static final int FORMAT_WITHOUT_LOCKS = 1;
 
-  /** Stands before a command with a number floor, where others have their length. */
+  /**
+   * Stands before a command with a number floor, where others have their length. Earlier releases
+   * refuse it, also in the files of {@link LoadedCheckpoint}, which have no format number.
+   */
   private static final int FLOOR_FOLLOWS = -1;
 
   /** Between two lines about work that takes long. */
@@ -139,7 +143,12 @@ final class Base {
       @Override
       public void writeTo(OutputStream to) throws IOException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to, 1 << 16));
-        out.writeInt(head.format());
+        if (entries.stream().anyMatch(each -> each.entry.context.batch().numberFloor() != 0)) {
+          out.writeInt(FORMAT_WITH_FLOORS);
+          out.writeInt(head.version);
+        } else {
+          out.writeInt(head.format());
+        }
         out.writeInt(head.state.length);
         out.write(head.state);
         try {
@@ -293,12 +302,16 @@ final class Base {
   /** Where a state begins: the encoded common state, then the rows. */
   static Head readHead(DataInputStream in) throws IOException {
     int format = in.readInt();
-    if (format < FORMAT_WITHOUT_LOCKS || format > FORMAT_MAX) {
+    if (format < FORMAT_WITHOUT_LOCKS || format > FORMAT_WITH_FLOORS) {
       throw new IOException(
           "the state has the format "
               + format
               + ", but this release reads formats 1 to "
-              + FORMAT_MAX);
+              + FORMAT_WITH_FLOORS);
+    }
+    int version = format == FORMAT_WITH_FLOORS ? in.readInt() : Math.max(1, format - 1);
+    if (version < 1 || version > Ability.LATEST_VERSION) {
+      throw new IOException("the state has the unknown version " + version + " of the SQL rules");
     }
     int length = in.readInt();
     if (length < 0 || length > 1 << 30) {
@@ -307,7 +320,7 @@ final class Base {
     byte[] state = in.readNBytes(length);
     return new Head(
         format == FORMAT_WITHOUT_LOCKS ? Arrays.copyOf(state, state.length + Integer.BYTES) : state,
-        Math.max(1, format - 1));
+        version);
   }
 
   static List<Executed> readLog(DataInputStream in, boolean version2) throws IOException {

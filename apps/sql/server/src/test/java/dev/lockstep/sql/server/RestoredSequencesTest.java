@@ -8,6 +8,7 @@ import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +32,20 @@ class RestoredSequencesTest {
   void onPostgres(@TempDir Path folder) throws Exception {
     try (LoneReplica replica = LoneReplica.onPostgres(folder)) {
       check(replica);
+    }
+  }
+
+  @Test
+  void onlyACheckpointWithAFloorHasFormat7() throws Exception {
+    try (LoneReplica replica = LoneReplica.onH2(null).upgraded()) {
+      replica.run("create table t (v int)", INSERT);
+      assertThat(ByteBuffer.wrap(replica.checkpoint()).getInt()).isLessThan(7);
+      replica.numberFloor = replica.clockMicros;
+      replica.run(INSERT);
+      byte[] checkpoint = replica.checkpoint();
+      assertThat(ByteBuffer.wrap(checkpoint).getInt()).isEqualTo(7);
+      replica.restore(checkpoint);
+      assertThat(replica.checkpoint()).isEqualTo(checkpoint);
     }
   }
 
