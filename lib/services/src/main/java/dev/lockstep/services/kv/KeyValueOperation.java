@@ -7,7 +7,10 @@ package dev.lockstep.services.kv;
  * first key that is within (for "from") or beyond (for "to") the range.
  */
 enum KeyValueOperation {
-  /** bytes key. Answers a flag, and if it is 1, bytes value and i64 version. */
+  /**
+   * bytes key. Answers a flag, and if it is 1, bytes value and i64 version. In a restored group,
+   * i64 versions may follow the key, and the read is refused if a restore has discarded one.
+   */
   GET,
   /** bytes key, bytes value. Answers i64 the new version. */
   PUT,

@@ -126,6 +126,10 @@ public final class KeyValueService extends QuotaService {
 
   private void get(ByteReader command, ByteWriter reply) throws RefusedException {
     byte[] key = command.bytes(KEY_BYTES_MAX);
+    // Without a restore the versions are malformed, as for the releases that do not know them.
+    while (command.hasMore() && nextNumber(0) > 1) {
+      requireNotDiscarded(command.i64());
+    }
     command.end();
     Stored stored = entries.get(key);
     reply.flag(stored != null);

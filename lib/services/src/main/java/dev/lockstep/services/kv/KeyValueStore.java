@@ -1,6 +1,7 @@
 package dev.lockstep.services.kv;
 
 import dev.lockstep.api.Invoker;
+import dev.lockstep.services.ServiceException;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.QuotaClient;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * The client of a {@link KeyValueService}. Each call is atomic and linearizable. Methods that wait
@@ -72,19 +74,39 @@ public final class KeyValueStore {
 
   /** The entry of a key, if there is one. */
   public Optional<Entry> get(byte[] key) {
-    return remote.call(getCall(key));
+    return remote.call(getCall(key, List.of()));
   }
 
   /** As {@link #get}, without waiting. */
   public CompletableFuture<Optional<Entry>> getAsync(byte[] key) {
-    return remote.callAsync(getCall(key));
+    return remote.callAsync(getCall(key, List.of()));
   }
 
-  private static Remote.Call<Optional<Entry>> getCall(byte[] key) {
-    byte[] command =
-        Remote.command(KeyValueService.FORMAT, KeyValueOperation.GET).bytes(key).toByteArray();
+  /**
+   * Fails with {@link Status#DISCARDED} if a restore has discarded one of these versions of a key,
+   * as a write on condition of it does. It only reads.
+   */
+  public CompletableFuture<Void> requireNotDiscardedAsync(byte[] key, List<Long> versions) {
+    return remote
+        .callAsync(getCall(key, versions))
+        .handle(
+            (entry, failure) -> {
+              Throwable cause =
+                  failure instanceof CompletionException ? failure.getCause() : failure;
+              boolean wasNeverRestored =
+                  cause instanceof ServiceException refused && refused.status() == Status.MALFORMED;
+              if (cause != null && !wasNeverRestored) {
+                throw new CompletionException(cause);
+              }
+              return null;
+            });
+  }
+
+  private static Remote.Call<Optional<Entry>> getCall(byte[] key, List<Long> versions) {
+    ByteWriter command = Remote.command(KeyValueService.FORMAT, KeyValueOperation.GET).bytes(key);
+    versions.forEach(command::i64);
     return new Remote.Call<>(
-        command,
+        command.toByteArray(),
         false,
         reply ->
             reply.flag()

@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -59,6 +60,37 @@ class EntityTagsTest extends GroupTest {
                   .fieldNames())
           .toIterable()
           .contains("200", "304");
+    }
+  }
+
+  @Test
+  void everyRefusalOfADiscardedTagSaysWhereTheCommonHistoryEnds() throws Exception {
+    group.ok("init --replicas 1 @g --base-port " + group.basePort());
+    group.ok("up @g --service kv");
+    group.ok("kv @g put a kept");
+    group.ok("backup @g/replica-0 @b");
+    group.ok("kv @g put a discarded");
+    group.ok("down @g");
+    group.ok("restore @b @g --forget-later-decisions --set-aside");
+    group.ok("up @g");
+    String path = "/v1/kv/a";
+    String list = "\"x\", \"2\"";
+    try (RunningGateway gateway = RunningGateway.of(group, "@g")) {
+      assertThat(gateway.ask("GET", path, null, MATCH, list)).contains("ends at version 1.");
+      assertThat(gateway.ask("GET", path, null, MATCH, list + ", \"1\"")).isEqualTo("200 kept");
+      assertThat(gateway.ask("PUT", path, "new", MATCH, list + ", \"1\"")).startsWith("200");
+      for (String tags : List.of("\"2\"", list)) {
+        for (String method : List.of("GET", "PUT", "DELETE")) {
+          assertThat(gateway.ask(method, path, method.equals("PUT") ? "no" : null, MATCH, tags))
+              .as(method + " " + tags)
+              .startsWith("412")
+              .contains("version-discarded", "The common history ends at version 1.");
+        }
+      }
+      assertThat(gateway.ask("PUT", path, "no", MATCH, "\"x\", \"1\""))
+          .contains("precondition-failed");
+      assertThat(gateway.ask("GET", path, null, MATCH, "*, " + list)).isEqualTo("200 new");
+      assertThat(gateway.ask("GET", path, null, NONE_MATCH, list)).isEqualTo("200 new");
     }
   }
 

@@ -3,6 +3,7 @@ package dev.lockstep.cli.kv;
 import static dev.lockstep.http.EntityTags.IF_MATCH;
 import static dev.lockstep.http.EntityTags.IF_NONE_MATCH;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import dev.lockstep.api.Invoker;
 import dev.lockstep.cli.web.ServiceProblems;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,6 +42,7 @@ final class KvRoutes {
   private static final String ENCODING =
       "base64url if keys in the URL are written so. By default they are percent-encoded bytes.";
   private static final Pattern TAG = Pattern.compile("\"(0|[1-9][0-9]{0,17})\"");
+  private static final Pattern ANY_TAG = Pattern.compile("(?:W/)?\"[^\"]*\"");
 
   record Written(@Field("The key's new version, which is also its ETag.") long version) {}
 
@@ -116,15 +119,35 @@ final class KvRoutes {
   }
 
   private CompletableFuture<Response> get(Request request) {
+    byte[] key = key(request);
     return store
-        .getAsync(key(request))
-        .thenApply(
+        .getAsync(key)
+        .thenCompose(
             found -> {
               KeyValueStore.Entry entry =
                   found.orElseThrow(
                       () -> Problem.notExecuted(404, "no-such-key", "The key has no value."));
-              return EntityTags.read(request, entry.version(), entry.value());
+              return requireNotDiscarded(request, key, entry.version())
+                  .thenApply(kept -> EntityTags.read(request, entry.version(), entry.value()));
             });
+  }
+
+  /** If-Match that refuses this version may come from a discarded history. The service knows. */
+  private CompletableFuture<Void> requireNotDiscarded(Request request, byte[] key, long version) {
+    String match = request.header(IF_MATCH).orElse("");
+    List<Long> named =
+        ANY_TAG
+            .matcher(match)
+            .results()
+            .map(each -> TAG.matcher(each.group()))
+            .filter(Matcher::matches)
+            .map(tag -> Long.valueOf(tag.group(1)))
+            .filter(each -> each > 0)
+            .toList();
+    boolean hasOnlyTags = ANY_TAG.matcher(match).replaceAll("").matches("[\\s,]*");
+    return hasOnlyTags && !named.isEmpty() && !named.contains(version)
+        ? store.requireNotDiscardedAsync(key, named)
+        : completedFuture(null);
   }
 
   private CompletableFuture<Response> put(Request request) {
@@ -173,12 +196,14 @@ final class KvRoutes {
     } else if (match.isEmpty() && noneMatch.orElse("").equals("*")) {
       return swap.apply(Expectation.absent()).thenApply(KvRoutes::version);
     }
+    LongFunction<CompletableFuture<Long>> refuse =
+        version ->
+            requireNotDiscarded(request, key, version)
+                .thenCompose(kept -> failedFuture(unmet(version)));
     return store
         .getAsync(key)
-        .thenCompose(
-            found ->
-                ifAllowed(
-                    allowed, found.map(KeyValueStore.Entry::version).orElse(0L), swap, MOST_TRIES));
+        .thenApply(found -> found.map(KeyValueStore.Entry::version).orElse(0L))
+        .thenCompose(version -> ifAllowed(allowed, version, swap, refuse, MOST_TRIES));
   }
 
   /** The service can expect only one state, so this expects the last version that it has seen. */
@@ -186,9 +211,10 @@ final class KvRoutes {
       LongPredicate allowed,
       long version,
       Function<Expectation, CompletableFuture<KeyValueStore.Outcome>> swap,
+      LongFunction<CompletableFuture<Long>> refuse,
       int tries) {
     if (!allowed.test(version)) {
-      throw unmet(version);
+      return refuse.apply(version);
     } else if (tries == 0) {
       throw Problem.notExecuted(429, "busy", "Other calls keep changing the key.");
     }
@@ -197,7 +223,7 @@ final class KvRoutes {
             outcome ->
                 outcome.done()
                     ? completedFuture(outcome.version())
-                    : ifAllowed(allowed, outcome.version(), swap, tries - 1));
+                    : ifAllowed(allowed, outcome.version(), swap, refuse, tries - 1));
   }
 
   private static long version(KeyValueStore.Outcome outcome) {
