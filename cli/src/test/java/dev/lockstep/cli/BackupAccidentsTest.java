@@ -39,8 +39,9 @@ class BackupAccidentsTest extends KvGroupTest {
     String restore = "--accept-unvouched --set-aside --replace 0," + first;
     if (Files.exists(group.path("g/replica-2"))) {
       assertThat(group.refused(RESTORE + restore)).contains("may be made up", "--trust", "--until");
-      assertThat(group.refused(RESTORE + restore + " --trust 2")).contains("are of replicas [1]");
-      assertThat(group.ok(RESTORE + restore + " --trust 1 --dry-run")).contains("were a quorum");
+      assertThat(group.refused(RESTORE + restore + " --trust 1")).contains("one of the backups");
+      assertThat(group.ok(RESTORE + restore + " --trust @b/. --dry-run"))
+          .contains("been a quorum", "data of replica 1 would go to");
       LostDecision.ofLastCall(group, 2, 0);
       group.ok("backup @g/replica-2 @other --no-require-recent");
       assertThat(group.refused(RESTORE + "--survivors @b")).contains("same replica");
@@ -52,8 +53,8 @@ class BackupAccidentsTest extends KvGroupTest {
     }
 
     String said = group.ok(RESTORE + restore);
-    assertThat(said).contains("have voted up to");
-    assertThat(said.contains("were a quorum")).isEqualTo(options.contains("crash"));
+    assertThat(said).contains("have voted up to", "data of replica 1 goes to");
+    assertThat(said.contains("been a quorum")).isEqualTo(options.contains("crash"));
     for (Path replica : ClusterDirectory.open(group.path("g")).replicas()) {
       if (!hasLeader && replica.endsWith("replica-" + (first + 1))) {
         Files.move(replica, group.path("late")); // so that a leader change must find the value
@@ -87,6 +88,8 @@ class BackupAccidentsTest extends KvGroupTest {
       }
     }
     for (String option : List.of("--survivors", "--compare-with")) {
+      assertThat(group.run(RESTORE + "--set-aside " + option + " @other").out())
+          .doesNotContain("The present data");
       assertThat(group.refused(RESTORE + "--set-aside --dry-run " + option + " @other"))
           .contains("hold different decisions");
     }

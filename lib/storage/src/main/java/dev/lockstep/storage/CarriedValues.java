@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,15 +50,15 @@ public record CarriedValues(List<Value> values, @Nullable Obstacle obstacle) {
   /**
    * A value that may have been acknowledged. Later ones would run on another state without it.
    *
-   * @param holders the replicas that have voted for it
+   * @param holders the copies that have a vote for it
    * @param isWhole whether it lacks only enough of them, and not its requests
    */
-  public record Obstacle(long instance, List<Integer> holders, boolean isWhole) {}
+  public record Obstacle(long instance, List<Path> holders, boolean isWhole) {}
 
   /** Whose word makes a value genuine. */
   public interface Witnesses {
-    /** Whether the operator takes this replica's word alone. */
-    boolean isTrusted(int replica);
+    /** Whether the operator takes the word of this copy alone. */
+    boolean isTrusted(Path copy);
 
     /** Whether a request of an instance has the signature of its client. */
     boolean isSigned(Request request, long instance);
@@ -70,13 +71,16 @@ public record CarriedValues(List<Value> values, @Nullable Obstacle obstacle) {
 
   /** What the survivors say of one value. */
   private static final class Candidate {
-    /** The highest vote of each replica. A lock ranks above a WRITE of its regency. */
-    private final Map<Integer, Long> ranks = new TreeMap<>();
+    /**
+     * The highest vote in each copy, whose replica id proves nothing. A lock ranks above a WRITE of
+     * its regency.
+     */
+    private final Map<Path, Long> ranks = new LinkedHashMap<>();
 
     private final List<Record.Wrote> copies = new ArrayList<>();
 
-    void count(int replica, long regency, boolean isLock) {
-      ranks.merge(replica, 2 * Math.min(regency, Long.MAX_VALUE / 2) + (isLock ? 1 : 0), Math::max);
+    void count(Path copy, long regency, boolean isLock) {
+      ranks.merge(copy, 2 * Math.min(regency, Long.MAX_VALUE / 2) + (isLock ? 1 : 0), Math::max);
     }
 
     long claimedRank() {
@@ -170,7 +174,6 @@ public record CarriedValues(List<Value> values, @Nullable Obstacle obstacle) {
 
   private static void read(Path copy, CodecLimits limits, Map<Long, Map<Digest, Candidate>> votes)
       throws IOException {
-    int replica = new LogReader(copy, limits).header().replica();
     BiFunction<Long, Digest, Candidate> candidates =
         (instance, digest) ->
             votes
@@ -179,10 +182,10 @@ public record CarriedValues(List<Value> values, @Nullable Obstacle obstacle) {
     for (Record vote : UndecidedVotes.read(copy, limits)) {
       if (vote instanceof Record.Wrote wrote) {
         Candidate candidate = candidates.apply(wrote.instance(), wrote.batch().digest());
-        candidate.count(replica, wrote.regency(), false);
+        candidate.count(copy, wrote.regency(), false);
         candidate.copies.add(wrote);
       } else if (vote instanceof Record.Locked lock) {
-        candidates.apply(lock.instance(), lock.digest()).count(replica, lock.regency(), true);
+        candidates.apply(lock.instance(), lock.digest()).count(copy, lock.regency(), true);
       }
     }
   }

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,7 +57,7 @@ class RestoredStateTest {
   private final HeaderChain chain = new HeaderChain();
   private final List<Record> decisions = new ArrayList<>();
   private View view = view(View.Mode.BYZANTINE);
-  private boolean isTrusting = true;
+  private Predicate<Path> trusted = any -> true;
   private int folders;
 
   private static View view(View.Mode mode) {
@@ -106,13 +107,16 @@ class RestoredStateTest {
   }
 
   private Path survivor(Record... votes) throws IOException {
+    return survivor(folders, votes);
+  }
+
+  private Path survivor(int claimedId, Record... votes) throws IOException {
     List<Record> records = new ArrayList<>(decisions);
     records.addAll(List.of(votes));
-    int replica = folders++;
-    Path copy = folder.resolve("copy-" + replica);
+    Path copy = folder.resolve("copy-" + folders++);
     new StateCopy(log(records), CLUSTER, views(Domains.only(CLUSTER)))
         .keepingVotes()
-        .to(copy, replica);
+        .to(copy, claimedId);
     return copy;
   }
 
@@ -124,8 +128,8 @@ class RestoredStateTest {
         views(Domains.only(CLUSTER)),
         new CarriedValues.Witnesses() {
           @Override
-          public boolean isTrusted(int replica) {
-            return isTrusting;
+          public boolean isTrusted(Path copy) {
+            return trusted.test(copy);
           }
 
           @Override
@@ -173,7 +177,7 @@ class RestoredStateTest {
   @Test
   void oneSurvivorProvesAValueOnlyInCrashMode() throws IOException {
     Path state = survivor(wrote(6, 2, 10));
-    isTrusting = false;
+    trusted = any -> false;
     assertThat(choose(state).values()).isEmpty();
     assertThat(choose(state).obstacle()).matches(each -> each.instance() == 6 && each.isWhole());
     assertThat(choose(state, survivor(wrote(6, 2, 10))).values()).hasSize(1);
@@ -182,10 +186,20 @@ class RestoredStateTest {
     assertThat(choose(state).votesOf(1, views(RESTORED))).hasOnlyElementsOfType(Record.Wrote.class);
   }
 
+  @Test
+  void aBackupGainsNothingByTheIdThatItClaims() throws IOException {
+    Path correct = survivor(1);
+    Path liar = survivor(1, wrote(6, 2, 10));
+    trusted = correct::equals;
+
+    assertThat(choose(correct, liar).values()).isEmpty();
+    assertThat(choose(correct, liar, liar).values()).isEmpty();
+  }
+
   /** F109. */
   @Test
   void aLiarCannotRaiseAnOldValueAboveTheDecidedOne() throws IOException {
-    isTrusting = false;
+    trusted = any -> false;
     Record.Wrote old = wrote(6, 2, 10);
     Path decided = survivor(wrote(6, 3, 11));
 

@@ -12,6 +12,7 @@ import dev.lockstep.simulator.machine.RestoreDrill.Backup;
 import dev.lockstep.simulator.plan.RunConfig;
 import dev.lockstep.storage.CarriedValues;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -156,7 +157,8 @@ final class LostQuorum implements CarriedValues.Witnesses {
     records.removeIf(each -> each instanceof Record.Wrote || each instanceof Record.Locked);
     records.add(new Record.Wrote(instance, HIGH_REGENCY, batch, List.of(invented)));
     records.add(new Record.Locked(instance, HIGH_REGENCY, batch.digest()));
-    DataFolder forged = source.copyFor(liar.get());
+    // Where the operator trusts the correct survivors, the liar claims the id of one.
+    DataFolder forged = trustsCorrect ? source.copy() : source.copyFor(liar.get());
     forged.rewrite(records);
     return drill.backUpOrNull(forged);
   }
@@ -193,8 +195,8 @@ final class LostQuorum implements CarriedValues.Witnesses {
   }
 
   @Override
-  public boolean isTrusted(int replica) {
-    return trustsCorrect && survivors.contains(replica);
+  public boolean isTrusted(Path copy) {
+    return trustsCorrect && disks.keySet().stream().anyMatch(each -> each.path().equals(copy));
   }
 
   @Override

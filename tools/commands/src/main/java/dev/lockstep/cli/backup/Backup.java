@@ -30,10 +30,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -202,15 +200,17 @@ public record Backup(
   /** Audits the backups of several replicas of one generation. The furthest comes first. */
   static List<Backup> openSurvivors(Path first, List<Path> others) throws IOException {
     List<Backup> all = new ArrayList<>(List.of(open(first)));
-    Set<Integer> replicas = new HashSet<>(Set.of(all.get(0).log().header().replica()));
     for (Path each : others) {
       Backup other = open(each);
       if (!other.cluster.configurationDigest().equals(all.get(0).cluster.configurationDigest())) {
         throw new IOException(each + " is a backup of another group or generation than " + first);
-      } else if (!replicas.add(other.log().header().replica())) {
-        throw new IOException(each + " is a second backup of the same replica; leave one out");
       }
       for (Backup known : all) {
+        if (known.log().header().replica() == other.log().header().replica()) {
+          throw new IOException(
+              "%s and %s claim to be backups of the same replica; give only the one from that replica's machine"
+                  .formatted(known.path, each));
+        }
         Forks.requireNone(known, other);
       }
       all.add(other);
@@ -221,13 +221,25 @@ public record Backup(
 
   /**
    * Whether the members without a backup could have decided the instance after the first backup's.
+   * A Byzantine replica may claim a heavier member's id, so there the survivors count as the
+   * lightest.
    */
   static boolean othersAreQuorum(List<Backup> survivors) throws IOException {
     View view = survivors.get(0).views.at(survivors.get(0).instance + 1);
     QuorumSystem quorums = new QuorumSystem(view, QuorumRule.STANDARD);
     long others = -1L >>> (Long.SIZE - view.size());
+    List<Integer> claimed = new ArrayList<>();
     for (Backup each : survivors) {
-      others &= ~quorums.bit(each.log().header().replica());
+      claimed.add(each.log().header().replica());
+    }
+    List<Integer> lightest =
+        view.members().stream()
+            .sorted(Comparator.comparingInt(View.Member::weight))
+            .map(View.Member::replica)
+            .limit(claimed.stream().filter(view::contains).count())
+            .toList();
+    for (int replica : view.byzantine() ? lightest : claimed) {
+      others &= ~quorums.bit(replica);
     }
     return quorums.isVoteQuorum(others);
   }

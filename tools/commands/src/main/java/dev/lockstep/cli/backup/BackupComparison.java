@@ -59,7 +59,7 @@ final class BackupComparison {
                 .formatted(replicas, view.faults() + 1, view.id()))
         : new Provenance(
             true,
-            List.copyOf(replicas),
+            List.of(), // nobody has signed these ids, so they settle no doubt about a later view
             "The backups of replicas " + replicas + " hold the same state.");
   }
 

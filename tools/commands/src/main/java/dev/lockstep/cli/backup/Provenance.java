@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Whose word the state in a backup rests on.
  *
- * @param members who stand for its checkpoint; none if it has no checkpoint
+ * @param members who have signed its checkpoint; none if it has no checkpoint, or was only compared
  * @param sentence says so to an operator
  */
 @NullMarked

@@ -93,11 +93,11 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--trust",
-      paramLabel = "ID",
+      paramLabel = "BACKUP",
       split = ",",
       description =
-          "After a lost quorum: keep the writes that only this replica has voted for. If it was faulty, it may have made them up. Give it on every machine.")
-  private List<Integer> trusted = new ArrayList<>();
+          "After a lost quorum: keep the writes for which only this backup has a vote. It is the restored one, or one of --survivors. If its replica was faulty, it may have made them up. Give it on every machine.")
+  private List<Path> trusted = new ArrayList<>();
 
   @Mixin private RestoreOptions changes;
 

@@ -29,11 +29,10 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +49,7 @@ final class RestoreProcedure {
       List<Path> survivors,
       List<Path> others,
       boolean acceptsUnvouched,
-      List<Integer> trusted,
+      List<Path> trusted,
       boolean acceptsLoss,
       List<String> givenUp) {}
 
@@ -86,7 +85,7 @@ final class RestoreProcedure {
   int run() throws IOException {
     List<Backup> given = Backup.openSurvivors(backup, choices.survivors());
     Backup saved = given.get(0);
-    requireBackupsOfTrusted(given);
+    List<Path> trusted = trustedStates(given);
     ClusterDirectory target = ClusterDirectory.open(directory);
     if (Provenance.followsUnknownRestore(saved, target)) {
       out.printf(
@@ -95,8 +94,7 @@ final class RestoreProcedure {
           .flush();
     }
     CarriedValues voted =
-        saved.carried(
-            given.subList(1, given.size()), new Testimony(choices.trusted(), saved, target));
+        saved.carried(given.subList(1, given.size()), new Testimony(trusted, saved, target));
     boolean endsInVotes =
         until != null && until > saved.instance() && until <= lastCarriable(saved, voted);
     Backup kept = until == null || endsInVotes ? saved : saved.until(until);
@@ -175,6 +173,7 @@ final class RestoreProcedure {
               + "; check it with --compare-with, or give --accept-unvouched");
     }
     if (choices.isDryRun() || !choices.confirmed()) {
+      sayData(here, plan, "would go");
       out.printf(
           "Would give replicas %s%s the state in %s, in a group of %s%s. Everything"
               + " decided after it would be discarded, including acknowledged writes. %s"
@@ -193,6 +192,7 @@ final class RestoreProcedure {
       out.flush();
       return choices.isDryRun() ? 0 : ExitCodes.BAD_INPUT;
     }
+    sayData(here, plan, "goes");
     target = restore(plan, here, bare, kept, carried);
     if (provenance.isVouched() && choices.trusted().isEmpty()) {
       VouchedRestore.record(target);
@@ -204,11 +204,11 @@ final class RestoreProcedure {
   }
 
   /** The operator's word, and the clients' keys as the restored folder knows them. */
-  private record Testimony(List<Integer> trusted, Backup backup, ClusterDirectory target)
+  private record Testimony(List<Path> trusted, Backup backup, ClusterDirectory target)
       implements CarriedValues.Witnesses {
     @Override
-    public boolean isTrusted(int replica) {
-      return trusted.contains(replica);
+    public boolean isTrusted(Path copy) {
+      return trusted.contains(copy);
     }
 
     @Override
@@ -222,15 +222,23 @@ final class RestoreProcedure {
     }
   }
 
-  private void requireBackupsOfTrusted(List<Backup> given) throws IOException {
-    Set<Integer> sources = new TreeSet<>();
+  /** The operator names a backup by its folder, because the replica id in it is its own word. */
+  private List<Path> trustedStates(List<Backup> given) throws IOException {
+    Map<Path, Path> states = new HashMap<>();
     for (Backup each : given) {
-      sources.add(each.log().header().replica());
+      states.put(each.path().toRealPath(), each.state());
     }
-    if (!sources.containsAll(choices.trusted())) {
-      throw new IOException(
-          "--trust names " + choices.trusted() + ", but the backups are of replicas " + sources);
+    List<Path> trusted = new ArrayList<>();
+    for (Path named : choices.trusted()) {
+      Path state = Files.exists(named) ? states.get(named.toRealPath()) : null;
+      if (state == null) {
+        throw new IOException(
+            "--trust names %s, but takes one of the backups %s"
+                .formatted(named, given.stream().map(Backup::path).toList()));
+      }
+      trusted.add(state);
     }
+    return trusted;
   }
 
   private static long lastCarriable(Backup saved, CarriedValues voted) {
@@ -246,10 +254,10 @@ final class RestoreProcedure {
               .formatted(
                   obstacle.instance(),
                   (obstacle.isWhole()
-                          ? "only replicas %s have voted for it, so it may be made up"
-                          : "the votes of replicas %s lack its authentic requests, or do not continue this backup")
-                      .formatted(obstacle.holders()),
-                  obstacle.isWhole() ? "or name one that you trust with --trust ID, " : "",
+                          ? "only the backups %s have a vote for it, so it may be made up"
+                          : "the votes in %s lack its authentic requests, or do not continue this backup")
+                      .formatted(obstacle.holders().stream().map(Path::getParent).toList()),
+                  obstacle.isWhole() ? "or name one that you trust with --trust BACKUP, " : "",
                   obstacle.instance() - 1));
     }
   }
@@ -294,19 +302,26 @@ final class RestoreProcedure {
 
   /** A job that restores at every boot relies on the refusal, so it stays the default. */
   private void checkData(List<RestoreTarget> here, RestorePlan plan) throws IOException {
-    if (plan.resumes()) {
-      out.println("The same restore was interrupted here, and goes on where it stopped.");
-      return;
-    }
     for (RestoreTarget replica : here) {
-      if (replica.hasData() && !choices.setsAside()) {
+      if (!plan.resumes() && replica.hasData() && !choices.setsAside()) {
         throw new IOException(
             "%s holds data of replica %d; add --set-aside, or move it away first, and keep it"
                 .formatted(replica.data(), replica.id()));
-      } else if (replica.hasData()) {
+      }
+    }
+  }
+
+  /** Only after all checks have passed. */
+  private void sayData(List<RestoreTarget> here, RestorePlan plan, String verb) throws IOException {
+    if (plan.resumes()) {
+      out.printf("The same restore was interrupted here, and %s on where it stopped.%n", verb);
+      return;
+    }
+    for (RestoreTarget replica : here) {
+      if (replica.hasData()) {
         out.printf(
-            "The present data of replica %d goes to %sN.%n",
-            replica.id(), replica.data().resolve(RestoreRequest.OLD_DATA));
+            "The present data of replica %d %s to %sN.%n",
+            replica.id(), verb, replica.data().resolve(RestoreRequest.OLD_DATA));
       }
     }
   }
@@ -320,7 +335,7 @@ final class RestoreProcedure {
     }
     if (!carried.values().isEmpty() && Backup.othersAreQuorum(given)) {
       out.println(
-          "WARNING: the other replicas were a quorum. If they went on after these had stopped, they may have decided other requests there; then give that --until.");
+          "WARNING: the other replicas may have been a quorum. If they went on after these had stopped, they may have decided other requests there; then give that --until.");
     }
   }
 
@@ -453,9 +468,9 @@ final class RestoreProcedure {
           plan.joinCode()
               + (choices.setsAside() ? " --set-aside" : "")
               + (choices.acceptsUnvouched() ? " --accept-unvouched" : "")
-              + choices.trusted().stream().map(id -> " --trust " + id).collect(Collectors.joining())
               + (until == null ? "" : " --until " + until)
-              + (choices.survivors().isEmpty() ? "" : " and the same --survivors"));
+              + (choices.survivors().isEmpty() ? "" : " and the same --survivors")
+              + (choices.trusted().isEmpty() ? "" : " and the same --trust"));
     }
   }
 }
