@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.apps.shards.DirectGroup.Parcel;
+import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.testkit.TestContexts;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
 class ReconciliationTest {
@@ -278,6 +280,37 @@ class ReconciliationTest {
     assertThat(handovers(b, "c")).isEmpty();
     DirectGroup.pass(Duration.ofMinutes(16));
     assertThat(handovers(a, "m")).isEmpty();
+  }
+
+  @Test
+  void aRestoredGroupRemembersTheTenureThatTheReconciliationEnds() {
+    byte[] backup = a.snapshot();
+    a.move(b, range("m", null));
+    a.restore(backup);
+    store.reconcile();
+    assertThat(handovers(a, "m")).containsExactly("a 1");
+  }
+
+  @Test
+  void anOwnerExecutesNothingInATenureThatHasEnded() {
+    a.move(b, range("m", null));
+    b.move(a, range("m", null));
+    byte[] put =
+        new ByteWriter()
+            .u8(KeyValueCommand.FORMAT)
+            .u8(1)
+            .bytes(bytes("m"))
+            .bytes(bytes("v"))
+            .toByteArray();
+    LongFunction<byte[]> call =
+        epoch ->
+            a.shard.executeOrdered(
+                Operation.CALL_IN_TENURE.with(out -> out.i64(epoch).bytes(put)),
+                new TestContexts().ordered());
+    assertThat(call.apply(1)).containsExactly(Wire.NOT_HERE);
+    assertThat(a.data.size()).isZero();
+    call.apply(a.status().map().claimOfStart(range("m", null)).epoch());
+    assertThat(a.data.size()).isOne();
   }
 
   @Test

@@ -8,9 +8,12 @@ import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
+import dev.lockstep.sql.server.engine.Dialect;
+import dev.lockstep.sql.server.engine.SequenceState;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +36,34 @@ class RestoredSequencesTest {
     try (LoneReplica replica = LoneReplica.onPostgres(folder)) {
       check(replica);
     }
+  }
+
+  @Test
+  void aRenamedOrWidenedSequenceStaysHeld() throws Exception {
+    Sequences sequences = restoredAt(5);
+    sequences.adopt(Map.of("renamed", at(5, 100)), 2);
+    assertThat(sequences.raised(1)).containsOnlyKeys("renamed");
+    sequences.adopt(Map.of("renamed", at(5, 200)), 3);
+    assertThat(sequences.raised(1)).containsOnlyKeys("renamed");
+  }
+
+  @Test
+  void setvalReleasesASequence() throws Exception {
+    Sequences sequences = restoredAt(5);
+    assertThat(sequences.raised(1)).containsOnlyKeys("s");
+    sequences.set(Map.of("s", at(50, 100)));
+    assertThat(sequences.raised(1)).isEmpty();
+  }
+
+  private static Sequences restoredAt(long value) {
+    Sequences sequences = new Sequences(Dialect.POSTGRESQL);
+    sequences.adopt(Map.of("s", at(value, 100)), 1);
+    sequences.enter(1000);
+    return sequences;
+  }
+
+  private static SequenceState at(long value, long max) {
+    return new SequenceState(value, true, 1, 1, max, false);
   }
 
   @Test
