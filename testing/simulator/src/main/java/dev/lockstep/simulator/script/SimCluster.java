@@ -55,7 +55,6 @@ public final class SimCluster {
   private static final long PATIENCE = 60_000_000;
 
   private static final long EPOCH = 1_000_000_000_000L;
-  static final int CLIENTS = 6;
   private static final int RAW_CLIENTS = 4;
 
   private final Cluster group;
@@ -353,8 +352,8 @@ public final class SimCluster {
       return known;
     }
     int place = clients.size();
-    if (place == CLIENTS) {
-      throw new IllegalStateException("a script has at most " + CLIENTS + " clients");
+    if (place == mostClients()) {
+      throw new IllegalStateException("a script has at most " + mostClients() + " clients");
     }
     ClientNode node =
         new ClientNode(group, place, RunConfigDraw.stream(world.config().seed(), "client " + name));
@@ -367,12 +366,12 @@ public final class SimCluster {
 
   /** A client that makes one keyed call from several processes. It takes a raw client's place. */
   public KeyedCaller keyedCaller() {
-    return new KeyedCaller(group, CLIENTS + rawClients++);
+    return new KeyedCaller(group, mostClients() + rawClients++);
   }
 
   /** Starts a client with this behaviour. It takes a raw client's place. */
   public void byzantineClient(ClientAdversary behaviour) {
-    int place = CLIENTS + rawClients++;
+    int place = mostClients() + rawClients++;
     ByzantineClient client =
         new ByzantineClient(
             group,
@@ -388,9 +387,13 @@ public final class SimCluster {
     if (rawClients == RAW_CLIENTS) {
       throw new IllegalStateException("a script has at most " + RAW_CLIENTS + " raw clients");
     }
-    int place = CLIENTS + rawClients++;
+    int place = mostClients() + rawClients++;
     RawClient client = new RawClient(this, world, group.network(), place);
     group.setClient(place, client);
     return client;
+  }
+
+  private int mostClients() {
+    return world.config().workload().clients();
   }
 }

@@ -44,6 +44,7 @@ public final class SimClusterBuilder {
   private boolean checked = true;
   private Set<String> ignored = Set.of();
   private int batch = 64;
+  private int clients = 6;
   private int fsync = 50;
   private int install = 20;
   private long seed = 1;
@@ -193,6 +194,12 @@ public final class SimClusterBuilder {
     return this;
   }
 
+  /** The most clients that the script may make, without raw ones. */
+  public SimClusterBuilder clients(int number) {
+    clients = number;
+    return this;
+  }
+
   public SimClusterBuilder batchOf(int requests) {
     batch = requests;
     return this;
@@ -290,7 +297,7 @@ public final class SimClusterBuilder {
                 geography))
         .workload(
             new RunConfig.Workload(
-                SimCluster.CLIENTS, 0, 0, 1_000, 1, 1, 1, 0, 0, 0, 0, false, false, pushes, false))
+                clients, 0, 0, 1_000, 1, 1, 1, 0, 0, 0, 0, false, false, pushes, false))
         .adversaries(named)
         .faults(faultPlan)
         .healAt(Long.MAX_VALUE / 2)

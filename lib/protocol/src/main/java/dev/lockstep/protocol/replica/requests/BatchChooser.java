@@ -8,8 +8,10 @@ import dev.lockstep.protocol.view.Limits;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Which requests a leader proposes next: clients in turn, of each client those first whose turn
@@ -25,6 +27,9 @@ final class BatchChooser {
    * every choice expensive.
    */
   private static final int LATER_MOST = 128;
+
+  /** Per peer. As many as it forwards at a time. */
+  private static final int FOLLOWING_MOST = 64;
 
   private final Sessions sessions;
   private final RequestIndex index;
@@ -44,6 +49,9 @@ final class BatchChooser {
 
   /** By peer, the oldest first: the request that is overdue there. It precedes even the late. */
   private final Map<Integer, Digest> urgent = new LinkedHashMap<>();
+
+  /** By peer: what it has forwarded behind a first request. It comes after the late. */
+  private final Map<Integer, Set<Digest>> following = new LinkedHashMap<>();
 
   BatchChooser(Sessions sessions, RequestIndex index, Vouches vouches, Greylist greylist) {
     this.sessions = sessions;
@@ -78,6 +86,16 @@ final class BatchChooser {
     }
   }
 
+  /** The peer has forwarded the request behind another, and may send a STOP for it too (F113). */
+  void urgeNext(int peer, Digest request) {
+    if (waitingOrNull(request) != null) {
+      Set<Digest> requests = following.computeIfAbsent(peer, any -> new LinkedHashSet<>());
+      if (requests.size() < FOLLOWING_MOST) {
+        requests.add(request);
+      }
+    }
+  }
+
   private PooledRequest waitingOrNull(Digest digestOrNull) {
     PooledRequest request = index.getOrNull(digestOrNull);
     return request != null && request.isReady() && !request.inFlight ? request : null;
@@ -101,11 +119,12 @@ final class BatchChooser {
   List<PooledRequest> choose(Limits limits, long nowMicros, List<PooledRequest> over) {
     BatchInTheMaking batch = new BatchInTheMaking(limits, line.size());
     List<ClientQueue> served = new ArrayList<>();
-    lateWereFirst = !lateWereFirst && !(late.isEmpty() && urgent.isEmpty());
+    lateWereFirst = !lateWereFirst && !(late.isEmpty() && urgent.isEmpty() && following.isEmpty());
     if (lateWereFirst) {
       chooseUrgent(nowMicros, batch);
       chooseFrom(late, nowMicros, batch, over, served);
       served.forEach(this::remove);
+      chooseFollowing(nowMicros, batch);
     }
     chooseFrom(line, nowMicros, batch, over, served);
     served.forEach(this::moveToEnd);
@@ -122,6 +141,28 @@ final class BatchChooser {
       }
       if (request == null || request.inFlight) {
         each.remove();
+      }
+    }
+  }
+
+  /** The peers in turn, one request of each, so that a faulty one displaces no other. */
+  private void chooseFollowing(long nowMicros, BatchInTheMaking batch) {
+    for (int peer : List.copyOf(following.keySet())) {
+      if (batch.isFull()) {
+        return;
+      }
+      Set<Digest> requests = following.remove(peer);
+      requests.removeIf(each -> waitingOrNull(each) == null);
+      for (Digest each : requests) {
+        PooledRequest request = waitingOrNull(each);
+        batch.beginClient();
+        choose(request, greylist.contains(request.queue.client(), nowMicros), batch);
+        if (request.inFlight) {
+          break;
+        }
+      }
+      if (!requests.isEmpty()) {
+        following.put(peer, requests);
       }
     }
   }

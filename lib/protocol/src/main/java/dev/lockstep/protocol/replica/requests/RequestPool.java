@@ -471,6 +471,11 @@ public final class RequestPool implements ViewListener {
     chooser.urge(peer, request);
   }
 
+  /** The peer has forwarded this request behind an overdue one (RULES 10). */
+  public void urgeNext(int peer, Digest request) {
+    chooser.urgeNext(peer, request);
+  }
+
   /** When {@link #onDeadline} should be called, in microseconds. */
   public long nextDeadline(long timeoutMicros) {
     return deadlines.next(timeoutMicros);
