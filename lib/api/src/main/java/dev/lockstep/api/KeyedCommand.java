@@ -115,6 +115,11 @@ public final class KeyedCommand {
         && (bytes[MAGIC.length] == PLAIN || bytes[MAGIC.length] == WITH_DEADLINE);
   }
 
+  /** How many bytes the key takes; 0 without one. */
+  static int headBytes(byte[] bytes) {
+    return isOne(bytes) ? HEAD_BYTES : 0;
+  }
+
   /** A copy of a keyed command that has a {@linkplain #DEADLINE_MICROS deadline}. */
   public static byte[] withDeadline(byte[] keyed) {
     byte[] copy = keyed.clone();

@@ -16,7 +16,10 @@ public final class MessageContext {
   private final long session;
   private final long sequence;
   private final int position;
+  private final Permissions permissions;
+  private MessageContext outer;
   private boolean timeRead;
+  private boolean enrolmentRead;
   private boolean markedAsRead;
   private Throwable thrown;
   private List<TimerFailure> timerFailures;
@@ -28,6 +31,22 @@ public final class MessageContext {
    */
   public MessageContext(
       BatchContext batch, UUID client, long session, long sequence, int position) {
+    this(batch, client, session, sequence, position, null);
+  }
+
+  /**
+   * The same in a group with an access policy.
+   *
+   * @param permissions null if it has none
+   */
+  public MessageContext(
+      BatchContext batch,
+      UUID client,
+      long session,
+      long sequence,
+      int position,
+      Permissions permissions) {
+    this.permissions = permissions;
     this.batch = batch;
     this.client = client;
     this.session = session;
@@ -131,12 +150,47 @@ public final class MessageContext {
   /** What the command shares with the others of its batch. */
   public BatchContext batch() {
     timeRead = true;
-    return batch;
+    return outer == null ? batch : outer.batch();
   }
 
   /** The caller's identity, which its channel or signature authenticated. */
   public UUID client() {
     return client;
+  }
+
+  /** The caller's organisation, name and roles. */
+  public Enrolment enrolment() {
+    enrolmentRead = true;
+    return permissions == null ? Enrolment.NONE : permissions.enrolment();
+  }
+
+  /**
+   * Whether the access policy gives the caller this, for a need that only the execution finds. It
+   * is true in a group that has no policy yet. See {@link AccessControlled}.
+   */
+  public boolean allows(Need need) {
+    enrolmentRead = true;
+    return permissions == null || permissions.allows(need);
+  }
+
+  /** Whether {@link #enrolment} or {@link #allows} was called. For a ledger. */
+  public boolean wasEnrolmentRead() {
+    return enrolmentRead;
+  }
+
+  /**
+   * The context of an unordered call within this one, with these permissions. What is read of it
+   * counts as read of this. For replicas and wrappers.
+   */
+  public MessageContext sameRead(Permissions others) {
+    MessageContext inner = new MessageContext(batch, client, session, sequence, -1, others);
+    inner.outer = this;
+    return inner;
+  }
+
+  /** Null until an earlier group is upgraded to an access policy. For replicas and wrappers. */
+  public Permissions permissionsOrNull() {
+    return permissions;
   }
 
   /**

@@ -131,6 +131,18 @@ public final class StoreQuota {
         : null;
   }
 
+  /** Whether the command reads or sets the quota of this service. */
+  static boolean concerns(StateSize service, byte[] command) {
+    if (command.length < 2 || (command[1] != GET && command[1] != SET)) {
+      return false;
+    }
+    int first = command[0] & 0xff;
+    return service.quotaFormat().equals(OptionalInt.of(first))
+        && (first != FORMAT
+            || new String(command, 2, Math.min(MARK.length(), command.length - 2), UTF_8)
+                .equals(MARK));
+  }
+
   /** A read enters no log, and has the rules of the last batch, of which there may be none. */
   public boolean isCommand(byte[] command, MessageContext context) {
     return command.length >= 2 + mark.length

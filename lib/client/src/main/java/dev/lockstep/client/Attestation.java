@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -38,13 +39,16 @@ final class Attestation implements DirectCalls.Goal<SignedNote> {
   /** The latest valid note of each replica, with its one signature. */
   private final Map<Integer, SignedNote> signed = new TreeMap<>();
 
+  private final OwnAccess access;
   private final Set<Integer> refused = new HashSet<>();
 
   /**
    * Waits so long for further members once f+1 have signed. All attestations of a proxy share
    * {@code silentSince}.
    */
-  Attestation(KnownGroup group, Duration patience, Map<Integer, Long> silentSince) {
+  Attestation(
+      KnownGroup group, Duration patience, Map<Integer, Long> silentSince, OwnAccess access) {
+    this.access = access;
     patienceNanos = patience.toNanos();
     this.silentSince = silentSince;
     this.group = group;
@@ -72,8 +76,14 @@ final class Attestation implements DirectCalls.Goal<SignedNote> {
     if (answer.status() == DirectQuery.Status.REFUSED) {
       refused.add(replica);
       if (view.size() - refused.stream().filter(view::contains).count() < needed(view)) {
-        throw DirectCalls.refusal(
-            "the group refuses to attest; replica " + replica + " says: " + answer.reason());
+        throw Objects.requireNonNullElseGet(
+            access.refusalIn(answer.payload()),
+            () ->
+                DirectCalls.refusal(
+                    "the group refuses to attest; replica "
+                        + replica
+                        + " says: "
+                        + answer.reason()));
       }
     }
     // A note of a view that is over would be refused by verifiers, so the proxy follows first.

@@ -1,6 +1,7 @@
 package dev.lockstep.client;
 
 import dev.lockstep.api.CommandThrewException;
+import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.InvocationException.Outcome;
 import dev.lockstep.api.InvocationTimeoutException;
@@ -84,7 +85,9 @@ final class Call extends Invocation {
     }
     return (one, other) -> {
       try {
-        return comparator.isSame(one.array(), other.array());
+        return isRefusal(one) || isRefusal(other)
+            ? one.equals(other)
+            : comparator.isSame(one.array(), other.array());
       } catch (Throwable e) {
         // The bytes may be a liar's: what breaks on them, be it the stack, is not the same.
         LOG.debug("a comparator of the application threw", e);
@@ -93,12 +96,20 @@ final class Call extends Invocation {
     };
   }
 
+  /** The application's comparator and extractor know only the replies of its service. */
+  private static boolean isRefusal(Bytes reply) {
+    return ForbiddenException.reasonIn(reply.array()) != null;
+  }
+
   /** For the core; null to take any reply of the quorum. */
   private static dev.lockstep.protocol.client.ReplyExtractor ofBytes(ReplyExtractor extractor) {
     if (extractor == null) {
       return null;
     }
     return replies -> {
+      if (isRefusal(replies.get(0))) {
+        return replies.get(0);
+      }
       List<byte[]> arrays = new ArrayList<>(replies.size());
       replies.forEach(reply -> arrays.add(reply.array()));
       try {
@@ -121,6 +132,11 @@ final class Call extends Invocation {
   /** Tells the caller, with application code on this thread. */
   void complete() {
     boolean executed = status == ClientResult.Status.EXECUTED;
+    ForbiddenException forbidden = executed ? session.proxy().access().refusalIn(result) : null;
+    if (forbidden != null) {
+      fail(forbidden);
+      return;
+    }
     // A replier may have made a reply of the failure.
     if (thrownClass != null
         && (executed ? isReplyEmpty() : status == ClientResult.Status.FORGOTTEN)) {

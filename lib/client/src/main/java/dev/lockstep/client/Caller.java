@@ -1,5 +1,6 @@
 package dev.lockstep.client;
 
+import dev.lockstep.api.CallEnvelope;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.api.ReplyComparator;
 import dev.lockstep.api.ReplyExtractor;
@@ -8,6 +9,7 @@ import dev.lockstep.protocol.client.Lane;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.view.GroupRule;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -42,7 +44,24 @@ public abstract sealed class Caller implements Invoker
     if (timeout.compareTo(Duration.ofMillis(1)) < 0) {
       throw new IllegalArgumentException("a timeout is " + timeout + " but must be at least 1 ms");
     }
-    return new Hurried(this, TimeUnit.MICROSECONDS.convert(timeout));
+    return new Hurried(this, TimeUnit.MICROSECONDS.convert(timeout), user());
+  }
+
+  /**
+   * The same session, for calls that a service sees with this {@linkplain
+   * dev.lockstep.api.Enrolment#user user}. They have this client's rights.
+   *
+   * @param user up to 255 printable ASCII characters
+   */
+  public Caller onBehalfOf(String user) {
+    if (!CallEnvelope.isUser(user)) {
+      throw new IllegalArgumentException("a user's name has up to 255 printable ASCII characters");
+    }
+    return new Hurried(this, timeoutMicros(), user);
+  }
+
+  String user() {
+    return "";
   }
 
   /**
@@ -116,6 +135,11 @@ public abstract sealed class Caller implements Invoker
       ReplyExtractor extractor,
       ReplyListener listener) {
     Request.Kind kind = ordered ? Request.Kind.ORDERED : Request.Kind.UNORDERED;
-    return new Call(this, operation, kind, comparator, extractor, listener);
+    byte[] sent =
+        proxy()
+            .access()
+            .envelop(
+                proxy().view(), Objects.requireNonNull(operation, "operation"), !ordered, user());
+    return new Call(this, sent, kind, comparator, extractor, listener);
   }
 }

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -243,7 +244,7 @@ final class DirectCalls {
   }
 
   /** The answer of one replica. */
-  record OneAnswer(int replica) implements Goal<byte[]> {
+  record OneAnswer(int replica, OwnAccess access) implements Goal<byte[]> {
     @Override
     public boolean isAttestation() {
       return false;
@@ -257,7 +258,9 @@ final class DirectCalls {
     @Override
     public byte @Nullable [] onAnswer(View view, int from, int in, DirectQuery.Answer answer) {
       if (answer.status() == DirectQuery.Status.REFUSED) {
-        throw refusal("replica " + replica + " refuses: " + answer.reason());
+        throw Objects.requireNonNullElseGet(
+            access.refusalIn(answer.payload()),
+            () -> refusal("replica " + replica + " refuses: " + answer.reason()));
       }
       return answer.status() == DirectQuery.Status.ANSWERED ? answer.payload() : null;
     }

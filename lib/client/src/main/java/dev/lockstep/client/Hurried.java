@@ -2,12 +2,14 @@ package dev.lockstep.client;
 
 import dev.lockstep.protocol.client.Lane;
 
-/** A session whose calls have another timeout. */
+/** A session whose calls have another timeout, or are made for a user. */
 final class Hurried extends Caller {
   private final Caller session;
   private final long timeoutMicros;
+  private final String user;
 
-  Hurried(Caller session, long timeoutMicros) {
+  Hurried(Caller session, long timeoutMicros, String user) {
+    this.user = user;
     this.session = session;
     this.timeoutMicros = timeoutMicros;
   }
@@ -30,5 +32,10 @@ final class Hurried extends Caller {
   @Override
   long timeoutMicros() {
     return timeoutMicros;
+  }
+
+  @Override
+  String user() {
+    return user;
   }
 }

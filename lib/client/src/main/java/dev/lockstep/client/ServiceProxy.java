@@ -21,6 +21,7 @@ import dev.lockstep.network.TlsIdentity;
 import dev.lockstep.network.Transports;
 import dev.lockstep.network.Trust;
 import dev.lockstep.network.wire.GroupId;
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.client.Client;
@@ -72,6 +73,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
 
   private final ProxyLoop proxyLoop;
   private final DirectCalls direct;
+  private final OwnAccess access;
   private final ConnectionFaults connectionFaults;
   private final Future<?> reminder;
   private final ClusterConfig cluster;
@@ -104,6 +106,8 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
     networkCounters = new NetworkCounters();
     ClusterTrust known = cluster.trust();
     ClusterVerifier verifier = cluster.verifier();
+    Bytes presented = credentials.certified().presented(known);
+    access = new OwnAccess(credentials.id(), presented, builder.views.newest(view));
     Contacts contacts = new Contacts(cluster, known, verifier);
     proxyLoop =
         new ProxyLoop(
@@ -146,7 +150,8 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
             view,
             builder.settings.timing(),
             randomDigest(),
-            Math.max(builder.maxInFlight, builder.settings.queuedCalls()));
+            Math.max(builder.maxInFlight, builder.settings.queuedCalls()),
+            presented);
     CertificateEnd certificateEnd = new CertificateEnd(cluster, credentials);
     certificateEnd.warn();
     reminder = loop.scheduleWithFixedDelay(certificateEnd::warn, 1, 1, TimeUnit.DAYS);
@@ -305,7 +310,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
       return CompletableFuture.failedFuture(
           DirectCalls.refusal("there is no replica " + replica + " in view " + view().id()));
     }
-    return ask(query, new DirectCalls.OneAnswer(replica));
+    return ask(query, new DirectCalls.OneAnswer(replica, access));
   }
 
   /**
@@ -324,7 +329,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
    * the note valid when signers leave. A member that stays silent is not awaited for a minute.
    */
   public CompletableFuture<SignedNote> attest(byte[] query, Duration patience) {
-    return ask(query, new Attestation(loop().group(), patience, silentSince));
+    return ask(query, new Attestation(loop().group(), patience, silentSince, access));
   }
 
   /** Verifies the group's notes, with the views that were proved to this client. */
@@ -390,6 +395,10 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
   /** Asks for another view, see {@link GroupManager}. */
   CompletableFuture<byte[]> reconfigure(byte[] change) {
     return submit(new Call(this, change, Request.Kind.RECONFIGURE, null, null, null));
+  }
+
+  OwnAccess access() {
+    return access;
   }
 
   /** The thread of this proxy, for what is no call. */

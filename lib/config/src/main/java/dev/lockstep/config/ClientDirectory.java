@@ -1,6 +1,7 @@
 package dev.lockstep.config;
 
 import dev.lockstep.crypto.ClientCredentials;
+import dev.lockstep.crypto.ClusterTrust;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -51,9 +52,11 @@ public record ClientDirectory(
               + (cluster.isOpen() ? " is open to everybody" : " wants one")
               + "; 'lockstep client-cert' creates a matching client");
     }
-    if (!cluster.isOpen()
-        && !cluster.trust().isClient(new X509Certificate[] {credentials.certificate()})) {
-      Instant end = cluster.trust().endOf(credentials.certificate());
+    KnownViews views = KnownViews.in(read.cluster().resolveSibling(KnownViews.FILE), cluster);
+    ClusterTrust trust = cluster.trust();
+    trust.addAuthoritiesOf(views.newest(cluster.view()));
+    if (!cluster.isOpen() && !trust.isClient(new X509Certificate[] {credentials.certificate()})) {
+      Instant end = trust.endOf(credentials.certificate());
       boolean withAuthority = end.isBefore(credentials.certificate().getNotAfter().toInstant());
       throw new ConfigException(
           path
@@ -66,16 +69,10 @@ public record ClientDirectory(
                           : "")
                   : "the client authority of "
                       + read.cluster()
-                      + " did not issue, or that is not valid yet")
+                      + " did not issue, or that is not valid yet, or the file 'views' beside it is too old")
               + "; 'lockstep client-cert DIR NAME --renew' renews it");
     }
-    return new ClientDirectory(
-        path,
-        read.cluster(),
-        cluster,
-        read.settings(),
-        credentials,
-        KnownViews.in(read.cluster().resolveSibling(KnownViews.FILE), cluster));
+    return new ClientDirectory(path, read.cluster(), cluster, read.settings(), credentials, views);
   }
 
   /** Everything that is in force, defaults included, as YAML. No secrets. */

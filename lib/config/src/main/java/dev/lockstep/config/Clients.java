@@ -1,18 +1,29 @@
 package dev.lockstep.config;
 
+import dev.lockstep.crypto.ClientAuthority;
 import dev.lockstep.crypto.ClientCertificate;
 import dev.lockstep.crypto.ClientCredentials;
+import dev.lockstep.crypto.ClientRequest;
 import dev.lockstep.crypto.ClusterTrust;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
+import dev.lockstep.protocol.view.Access;
+import dev.lockstep.protocol.view.Names;
+import dev.lockstep.protocol.view.Organisation;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -33,14 +44,111 @@ public final class Clients {
   }
 
   /**
+   * A certificate that is asked for.
+   *
+   * @param life null at a renewal, for that of the old certificate
+   * @param roles null at a renewal, for those of the old certificate
+   * @param organisation whose authority certifies it; null for the first one in the folder
+   */
+  public record Order(
+      String name,
+      @Nullable Duration life,
+      @Nullable List<String> roles,
+      @Nullable String organisation) {}
+
+  /**
+   * Makes a new client in its {@link #folder}.
+   *
+   * @param request a certificate signing request, or null to make the key here
+   * @throws IOException with one sentence
+   */
+  public static ClientCertificate enrol(
+      ClusterDirectory directory, Order order, @Nullable Path request) throws IOException {
+    ClusterConfig cluster = directory.cluster();
+    if (cluster.isOpen() && request != null) {
+      throw new ConfigException(
+          directory.clusterFile() + " is open to everybody; nobody needs a certificate");
+    }
+    Path folder = directory.newClient(order.name);
+    Duration life = Objects.requireNonNullElse(order.life, ClientAuthority.LONG);
+    List<String> roles = Objects.requireNonNullElse(order.roles, List.of());
+    if (request == null) {
+      ClientCredentials made =
+          cluster.isOpen()
+              ? ClientCredentials.selfSigned(order.name)
+              : authority(directory, order, roles)
+                  .issue(cluster.clusterDigest(), order.name, life, roles);
+      directory.writeClient(folder, made);
+      return made.certified();
+    }
+    PublicKey key = ClientRequest.read(request);
+    ClientCertificate certified =
+        authority(directory, order, roles)
+            .certify(cluster.clusterDigest(), order.name, key, life, roles);
+    certified.write(Folders.createPrivate(folder));
+    ClusterDirectory.writeSettings(folder);
+    return certified;
+  }
+
+  private static ClientAuthority authority(
+      ClusterDirectory directory, Order order, List<String> roles) throws IOException {
+    Authorities.Found found = Authorities.find(directory, order.organisation);
+    try {
+      Names.checked(roles, "a role");
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
+    }
+    Organisation owner = found.organisation();
+    for (String role : roles) {
+      if (owner != null && !owner.mayGive(role)) {
+        throw new ConfigException(
+            "%s may not give the role %s; the managers allow that with 'lockstep organisation DIR %s --roles %s'"
+                .formatted(
+                    owner.name(),
+                    role,
+                    owner.name(),
+                    String.join(
+                        ",",
+                        owner
+                            .withRoles(
+                                Stream.concat(owner.roles().stream(), Stream.of(role))
+                                    .limit(Names.MOST)
+                                    .toList())
+                            .roles())));
+      }
+    }
+    return found.load();
+  }
+
+  /** A client with the role {@code owner}, and the highest built-in role that it may have. */
+  static ClientCredentials ofOwner(ClusterDirectory directory, String name, Duration life)
+      throws IOException {
+    Authorities.Found found = Authorities.find(directory, null);
+    List<String> roles =
+        Stream.concat(
+                Stream.of(Access.ADMIN, Access.WRITER, Access.READER)
+                    .filter(found::mayGive)
+                    .limit(1),
+                Stream.of(Organisation.OWNER))
+            .toList();
+    return found.load().issue(directory.cluster().clusterDigest(), name, life, roles);
+  }
+
+  /** As the next method, with the roles of the old certificate. */
+  public static ClientCertificate renew(
+      ClusterDirectory directory, String name, @Nullable Duration life) throws IOException {
+    return renew(directory, new Order(name, life, null, null));
+  }
+
+  /**
    * Replaces the certificate of a client with one from the current authority. The key stays, and
    * with it the identity; the private key need not be here.
    *
-   * @param life null for that of the old certificate
    * @throws IOException with one sentence if the client's certificate or the authority is not here
    */
-  public static ClientCertificate renew(
-      ClusterDirectory directory, String name, @Nullable Duration life) throws IOException {
+  public static ClientCertificate renew(ClusterDirectory directory, Order order)
+      throws IOException {
+    String name = order.name;
     if (directory.cluster().isOpen()) {
       throw new ConfigException(
           directory.clusterFile() + " is open to everybody, so certificates do not expire");
@@ -57,14 +165,15 @@ public final class Clients {
               + " is revoked, and renewal would not change that; create a new client under"
               + " another name");
     }
+    List<String> roles = Objects.requireNonNullElseGet(order.roles, old::roles);
     ClientCertificate renewed =
-        directory
-            .authority()
+        authority(directory, order, roles)
             .certify(
                 directory.cluster().clusterDigest(),
                 name,
                 old.certificate().getPublicKey(),
-                life == null ? old.life() : life);
+                Objects.requireNonNullElseGet(order.life, old::life),
+                roles);
     renewed.replace(folder);
     return renewed;
   }
@@ -76,14 +185,28 @@ public final class Clients {
    * @throws IOException with one sentence if a temporary one is needed and cannot be certified
    */
   public static ClientDirectory forManagement(ClusterDirectory directory) throws IOException {
+    return firstOrTemporary(directory, false);
+  }
+
+  /** The same for a revocation or a proposal, which needs the role {@code owner}. */
+  public static ClientDirectory asOwner(ClusterDirectory directory) throws IOException {
+    return firstOrTemporary(directory, Organisations.areIn(directory.view()));
+  }
+
+  private static ClientDirectory firstOrTemporary(ClusterDirectory directory, boolean needsOwner)
+      throws IOException {
     String problem;
     try {
       ClientDirectory first = ClientDirectory.open(directory.firstClient());
-      if (!isRevoked(directory, first.credentials().certified())
-          && isAdmitted(directory, first.credentials())) {
+      if (isRevoked(directory, first.credentials().certified())
+          || !isAdmitted(directory, first.credentials())) {
+        problem = first.path() + " is revoked";
+      } else if (needsOwner
+          && !first.credentials().certified().roles().contains(Organisation.OWNER)) {
+        problem = first.path() + " lacks the role owner, and the key of its authority is not here";
+      } else {
         return first;
       }
-      problem = first.path() + " is revoked";
     } catch (IOException e) {
       problem = String.valueOf(e.getMessage());
     }
@@ -93,7 +216,7 @@ public final class Clients {
       temporary =
           cluster.isOpen()
               ? ClientCredentials.selfSigned("manager")
-              : directory.authority().issue(cluster.clusterDigest(), "manager", TEMPORARY);
+              : ofOwner(directory, "manager", TEMPORARY);
     } catch (IOException e) {
       throw new ConfigException(
           Files.exists(directory.firstClient())
@@ -137,15 +260,38 @@ public final class Clients {
     return found;
   }
 
+  /** The organisation that has certified a client, if the folder's newest view has it. */
+  public static Optional<Organisation> organisationOf(
+      ClusterDirectory directory, ClientCertificate client) {
+    ClusterTrust trust = directory.cluster().trust();
+    trust.addAuthoritiesOf(directory.view());
+    Endorsement claims = trust.claimsOrNull(client.certificate());
+    return directory.view().access().stream()
+        .flatMap(access -> access.organisations().stream())
+        .filter(
+            each ->
+                claims != null
+                    && each.authorities().stream()
+                        .map(Organisations::identity)
+                        .anyMatch(claims.authority()::equals))
+        .findFirst();
+  }
+
   private static boolean isRevoked(ClusterDirectory directory, ClientCertificate client)
       throws IOException {
-    return directory.view().revokedIdentities().contains(client.id().bytes())
-        || RevokedClients.of(directory.path().resolve(RevokedClients.FILE)).contains(client.id());
+    ClusterTrust trust = directory.cluster().trust();
+    trust.follow(directory.view());
+    Endorsement claims = trust.claimsOrNull(client.certificate());
+    // Renewal is the remedy for a revoked authority, so that alone does not count here.
+    return trust.isListed(
+        client.id(),
+        claims,
+        RevokedClients.read(directory.path().resolve(RevokedClients.FILE))::contains);
   }
 
   private static boolean isAdmitted(ClusterDirectory directory, ClientCredentials client) {
     ClusterTrust trust = directory.cluster().trust();
-    trust.revoke(directory.view().revokedIdentities());
+    trust.follow(directory.view());
     return trust.isClient(new X509Certificate[] {client.certificate()});
   }
 }

@@ -1,15 +1,20 @@
 package dev.lockstep.config;
 
+import dev.lockstep.crypto.ClientAuthority;
 import dev.lockstep.crypto.ClusterTrust;
 import dev.lockstep.crypto.ClusterVerifier;
 import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.view.Access;
+import dev.lockstep.protocol.view.AccessRule;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.Extensions;
 import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.Names;
+import dev.lockstep.protocol.view.Organisation;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import java.security.SecureRandom;
@@ -51,6 +56,8 @@ import java.util.stream.Stream;
  *     ReservedParameters}; never change
  * @param foundingAuthorities with signed requests, those that the configuration's digest covers;
  *     empty until they are replaced
+ * @param access the organisations and the access policy of the first view; null in a group that an
+ *     earlier release has founded
  */
 public record ClusterConfig(
     String name,
@@ -68,7 +75,8 @@ public record ClusterConfig(
     List<Member> joined,
     boolean legacyRules,
     SortedMap<String, String> parameters,
-    List<X509Certificate> foundingAuthorities) {
+    List<X509Certificate> foundingAuthorities,
+    Access access) {
 
   private static final int ID_BYTES = 16;
 
@@ -124,9 +132,48 @@ public record ClusterConfig(
     foundingAuthorities = List.copyOf(foundingAuthorities);
     ClusterRules.checkAuthorities(clientAuthorities);
     parameters = ServiceParameters.checked(parameters, legacyRules);
+    ClusterRules.checkAccess(access, parameters, tls && !clientAuthorities.isEmpty());
     // What follows has rules of its own, on weights for one.
     new Domains(Digest.ZERO, restored);
     ClusterRules.firstView(mode, faults, window, limits, members);
+  }
+
+  /** A cluster that was founded without an access policy. */
+  public ClusterConfig(
+      String name,
+      String id,
+      View.Mode mode,
+      int faults,
+      int window,
+      Limits limits,
+      long checkpointPeriod,
+      boolean tls,
+      List<X509Certificate> clientAuthorities,
+      List<Member> members,
+      List<Domains.Restored> restored,
+      View.Managers managers,
+      List<Member> joined,
+      boolean legacyRules,
+      SortedMap<String, String> parameters,
+      List<X509Certificate> foundingAuthorities) {
+    this(
+        name,
+        id,
+        mode,
+        faults,
+        window,
+        limits,
+        checkpointPeriod,
+        tls,
+        clientAuthorities,
+        members,
+        restored,
+        managers,
+        joined,
+        legacyRules,
+        parameters,
+        foundingAuthorities,
+        null);
   }
 
   /** A cluster whose authorities were never replaced. */
@@ -268,11 +315,13 @@ public record ClusterConfig(
 
   /** The first view. */
   public View view() {
-    return ClusterRules.firstView(mode, faults, window, limits, members)
-        .managedBy(managers)
-        .withRulesVersion(
-            Math.min(RulesVersion.NEWEST, ReservedParameters.rulesVersion(parameters)))
-        .raisedTo(Extensions.ofService(ReservedParameters.serviceVersion(parameters)));
+    View first =
+        ClusterRules.firstView(mode, faults, window, limits, members)
+            .managedBy(managers)
+            .withRulesVersion(
+                Math.min(RulesVersion.NEWEST, ReservedParameters.rulesVersion(parameters)))
+            .raisedTo(Extensions.ofService(ReservedParameters.serviceVersion(parameters)));
+    return access == null ? first : first.withAccess(access);
   }
 
   /**
@@ -346,6 +395,9 @@ public record ClusterConfig(
     private boolean isOpen;
     private View.Managers managers;
     private View.Managers managerOfKeys;
+    private final List<Organisation> organisations = new ArrayList<>();
+    private final List<X509Certificate> authoritiesOfOrganisations = new ArrayList<>();
+    private final List<AccessRule> rules = new ArrayList<>();
 
     private Builder(String name) {
       this.name = name;
@@ -496,6 +548,46 @@ public record ClusterConfig(
       return this;
     }
 
+    /**
+     * Adds an organisation. A group without any has one that owns everything, and has the group's
+     * name.
+     *
+     * @param authorities certify its clients
+     * @param roles that it may give to them
+     */
+    public Builder organisation(
+        String named,
+        List<X509Certificate> authorities,
+        List<Integer> replicas,
+        List<String> roles) {
+      organisations.add(
+          new Organisation(
+              named, authorities.stream().map(ClientAuthority::inView).toList(), replicas, roles));
+      authoritiesOfOrganisations.addAll(authorities);
+      return this;
+    }
+
+    /** Adds access rules to those of the built-in roles. */
+    public Builder accessRules(List<AccessRule> more) {
+      rules.addAll(more);
+      return this;
+    }
+
+    /** Without certificates and TLS, nobody can be told from another. */
+    private Access access(X509Certificate admitting) {
+      if (isOpen || !tls) {
+        return Access.OPEN.and(rules);
+      } else if (!organisations.isEmpty()) {
+        return new Access(organisations, Access.BUILT_IN).and(rules);
+      }
+      List<Organisation.Authority> own = List.of(ClientAuthority.inView(admitting));
+      List<Integer> all = members.stream().map(Member::id).toList();
+      String owner = NAME.matcher(name).matches() ? name : "owner"; // the name has its own refusal
+      return new Access(
+              List.of(new Organisation(owner, own, all, List.of(Names.ALL))), Access.BUILT_IN)
+          .and(rules);
+    }
+
     /** Lets in everybody. It cannot be combined with {@link #clientAuthority}. */
     public Builder open() {
       isOpen = true;
@@ -513,7 +605,7 @@ public record ClusterConfig(
           "open() and clientAuthority() contradict each other; call only one of them");
       X509Certificate admitting = authority == null ? authorityOfKeys : authority;
       Rule.require(
-          admitting != null || isOpen,
+          admitting != null || isOpen || !authoritiesOfOrganisations.isEmpty(),
           "the group has no client authority; name one with clientAuthority(), or admit everybody with open()");
       Rule.require(
           managers != null || managerOfKeys != null,
@@ -529,13 +621,19 @@ public record ClusterConfig(
           limits,
           checkpointPeriod,
           tls,
-          isOpen ? List.of() : List.of(admitting),
+          isOpen
+              ? List.of()
+              : organisations.isEmpty() || (!tls && admitting != null)
+                  ? List.of(admitting)
+                  : authoritiesOfOrganisations,
           members,
           List.of(),
           managers == null ? managerOfKeys : managers,
           List.of(),
           false,
-          parameters);
+          parameters,
+          List.of(),
+          access(admitting));
     }
   }
 }

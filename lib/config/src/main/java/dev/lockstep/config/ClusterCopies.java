@@ -2,6 +2,7 @@ package dev.lockstep.config;
 
 import dev.lockstep.config.ClusterConfig.Member;
 import dev.lockstep.protocol.view.Domains;
+import dev.lockstep.protocol.view.GroupRule;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.SortedMap;
@@ -89,6 +90,9 @@ final class ClusterCopies {
         joined,
         cluster.legacyRules(),
         parameters,
-        founding);
+        founding,
+        GroupRule.ORGANISATIONS.holdsUnder(ReservedParameters.rulesVersion(parameters))
+            ? cluster.access()
+            : null);
   }
 }

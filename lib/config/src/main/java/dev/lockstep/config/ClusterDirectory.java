@@ -3,21 +3,20 @@ package dev.lockstep.config;
 import dev.lockstep.crypto.ClientAuthority;
 import dev.lockstep.crypto.ClientCertificate;
 import dev.lockstep.crypto.ClientCredentials;
-import dev.lockstep.crypto.ClientRequest;
 import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.view.Access;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.security.PublicKey;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -188,14 +187,14 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
       createPrivate(path.resolve(MANAGER_KEY).getParent());
       keys.manager().write(path.resolve(MANAGER_KEY));
     }
-    if (!cluster.isOpen()) {
+    if (cluster.clientAuthorities().contains(keys.authority().certificate())) {
       keys.authority().write(createPrivate(path.resolve(AUTHORITY)));
     }
     writeClient(
         path.resolve(FIRST_CLIENT),
         cluster.isOpen()
             ? ClientCredentials.selfSigned(FIRST_CLIENT)
-            : keys.authority().issue(cluster.clusterDigest(), FIRST_CLIENT));
+            : Clients.ofOwner(this, FIRST_CLIENT, ClientAuthority.LONG));
     // Last: a folder without it is no cluster.
     DurableFile.write(clusterFile(), ClusterFile.write(cluster));
   }
@@ -300,58 +299,54 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
     return group().stream().map(member -> replica(member.id())).filter(Files::isDirectory).toList();
   }
 
-  /** Makes a new client that may connect for {@link ClientAuthority#LONG}. */
+  /**
+   * Makes a new client with the role {@code writer} that may connect for {@link
+   * ClientAuthority#LONG}.
+   */
   public ClientDirectory issueClient(String name) throws IOException {
     return issueClient(name, ClientAuthority.LONG);
+  }
+
+  /** Makes a new client with the role {@code writer}. */
+  public ClientDirectory issueClient(String name, Duration life) throws IOException {
+    return issueClient(name, life, List.of(Access.WRITER));
   }
 
   /**
    * Makes a new client, in {@code client-NAME/}.
    *
    * @param life how long it may connect
-   * @throws IOException with one sentence if the name will not do, is taken, or the authority's key
-   *     is not here
+   * @throws IOException with one sentence if the name will not do, is taken, the authority's key is
+   *     not here, or its organisation may not give a role
    */
-  public ClientDirectory issueClient(String name, Duration life) throws IOException {
-    Path folder = newClient(name);
-    writeClient(
-        folder,
-        cluster.isOpen()
-            ? ClientCredentials.selfSigned(name)
-            : authority().issue(cluster.clusterDigest(), name, life));
-    return ClientDirectory.open(folder);
+  public ClientDirectory issueClient(String name, Duration life, List<String> roles)
+      throws IOException {
+    Clients.enrol(this, new Clients.Order(name, life, roles, null), null);
+    return ClientDirectory.open(Clients.folder(this, name));
   }
 
   /**
-   * Makes a client of somebody who keeps the key to himself: all but {@code key.pem}, in {@code
-   * client-NAME/}.
+   * Makes a client with the role {@code writer} of somebody who keeps the key to himself: all but
+   * {@code key.pem}, in {@code client-NAME/}.
    *
    * @param request a certificate signing request
    * @throws IOException as {@link #issueClient}, or if it is no such request
    */
   public ClientCertificate certifyClient(String name, Duration life, Path request)
       throws IOException {
-    if (cluster.isOpen()) {
-      throw new ConfigException(
-          clusterFile() + " is open to everybody; nobody needs a certificate");
-    }
-    Path folder = newClient(name);
-    PublicKey key = ClientRequest.read(request);
-    ClientCertificate certified = authority().certify(cluster.clusterDigest(), name, key, life);
-    createPrivate(folder);
-    certified.write(folder);
-    writeSettings(folder);
-    return certified;
+    return Clients.enrol(
+        this, new Clients.Order(name, life, List.of(Access.WRITER), null), request);
   }
 
-  private Path newClient(String name) throws ConfigException {
+  Path newClient(String name) throws ConfigException {
     if (!ClusterConfig.NAME.matcher(name).matches()) {
       throw new ConfigException(
           "'"
               + name
               + "' is not a valid client name; use 1 to 40 letters, digits, '.', '-' and '_'");
     }
-    Path folder = client(name);
+    Path folder =
+        name.equals(FIRST_CLIENT) && !Files.exists(firstClient()) ? firstClient() : client(name);
     if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
       throw new ConfigException(
           folder + " exists already and keys are never overwritten; choose another name");
@@ -362,23 +357,6 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
   /** Where the files of the client with this name are, if they are here. */
   public Path client(String name) {
     return path.resolve(FIRST_CLIENT + "-" + name);
-  }
-
-  ClientAuthority authority() throws IOException {
-    ClientAuthority authority = ClientAuthority.load(path.resolve(AUTHORITY));
-    if (!cluster.clientAuthorities().contains(authority.certificate())) {
-      throw new ConfigException(
-          path.resolve(AUTHORITY) + " is not a client authority of " + clusterFile());
-    }
-    Instant end = authority.certificate().getNotAfter().toInstant();
-    if (end.isBefore(Instant.now())) {
-      throw new ConfigException(
-          path.resolve(AUTHORITY)
-              + " expired at "
-              + end
-              + "; make a new authority with 'lockstep client-authority'");
-    }
-    return authority;
   }
 
   /**
@@ -399,7 +377,9 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
    */
   public void endOtherAuthorities() throws IOException {
     ClusterRules.requireAuthority(cluster, clusterFile());
-    with(ClusterCopies.withReplacedAuthorities(cluster, List.of(authority().certificate())));
+    with(
+        ClusterCopies.withReplacedAuthorities(
+            cluster, List.of(Authorities.find(this, null).certificate())));
   }
 
   /**
@@ -411,8 +391,15 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
    */
   public Path revokeClient(String client) throws IOException {
     Path file = path.resolve(RevokedClients.FILE);
-    RevokedClients.add(file, clientId(client), client);
+    RevokedClients.add(file, Map.of(clientId(client), client));
     return file;
+  }
+
+  /** Notes that an organisation has revoked its client, so that a restore here keeps that. */
+  public void noteRevoked(ClientId client, String organisation) throws IOException {
+    RevokedClients.add(
+        path.resolve(RevokedClients.FILE),
+        Map.of(client.within(organisation), RevokedClients.remark(client, organisation)));
   }
 
   /**
@@ -436,13 +423,13 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
                     + "' is not a client identity like c12ab-34cd"));
   }
 
-  private void writeClient(Path folder, ClientCredentials credentials) throws IOException {
+  void writeClient(Path folder, ClientCredentials credentials) throws IOException {
     createPrivate(folder);
     credentials.write(folder);
     writeSettings(folder);
   }
 
-  private static void writeSettings(Path folder) throws IOException {
+  static void writeSettings(Path folder) throws IOException {
     Files.writeString(
         folder.resolve(ClientDirectory.FILE),
         new ClientFile(SHARED, ClientSettings.defaults()).write());

@@ -12,6 +12,7 @@ import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.protocol.view.Access;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.RulesVersion;
@@ -48,10 +49,10 @@ final class ClusterFile {
       new TreeMap<>(Map.of(CERTIFIED, true, "open", false));
 
   /**
-   * Version 2 adds {@code restored[].view} and {@code parameters}, and 3 {@code
-   * clients.founding-authority}. The oldest that suffices is written.
+   * Version 2 adds {@code restored[].view} and {@code parameters}, 3 {@code
+   * clients.founding-authority}, and 4 {@code access}. The oldest that suffices is written.
    */
-  private static final int VERSION = 3;
+  private static final int VERSION = 4;
 
   /** Stands for {@code limits.client-in-flight} in a cluster of release 7ce7ce7; never changes. */
   private static final int LEGACY_IN_FLIGHT = 4096;
@@ -101,6 +102,7 @@ final class ClusterFile {
       }
     }
     SortedMap<String, String> parameters = ServiceParameters.read(top);
+    Access access = top.has("access") ? AccessSection.read(top.section("access")) : null;
     top.end();
     View.Managers agreed = managers;
     return top.checked(
@@ -121,7 +123,8 @@ final class ClusterFile {
                 joined,
                 legacy,
                 parameters,
-                founding));
+                founding,
+                access));
   }
 
   private static View.Managers managers(Section section) throws IOException {
@@ -142,7 +145,12 @@ final class ClusterFile {
     for (Section replica : top.sections("replicas")) {
       boolean hasKey = replica.has(Owner.MANAGER_KEY);
       Bytes key = hasKey ? replica.parsed(Owner.MANAGER_KEY, ClusterFile::publicKey).raw() : null;
-      owners.add(new Owner(member(replica), key));
+      boolean isNamed = replica.has(Owner.ORGANISATION);
+      String name = isNamed ? replica.text(Owner.ORGANISATION) : null;
+      X509Certificate authority =
+          isNamed ? replica.parsed(Owner.AUTHORITY, Pem::certificate) : null;
+      Member member = member(replica);
+      owners.add(replica.checked(() -> new Owner(member, key, name, authority)));
     }
     top.end();
     return owners;
@@ -332,6 +340,7 @@ final class ClusterFile {
             ServiceParameters.write(cluster.parameters())
                 + restored(cluster.restored())
                 + managers(cluster.managers())
+                + (cluster.access() == null ? "" : AccessSection.write(cluster.access()))
                 + joined(cluster.joined()));
   }
 
@@ -341,7 +350,11 @@ final class ClusterFile {
             && cluster.parameters().isEmpty()
             && cluster.restored().stream().allMatch(each -> each.view() == null)
         ? ""
-        : line("version", replaced ? VERSION : 2, "of this file's format") + "\n";
+        : line(
+                "version",
+                cluster.access() != null ? VERSION : replaced ? 3 : 2,
+                "of this file's format")
+            + "\n";
   }
 
   /** Nothing if each replica has its own. */

@@ -1,6 +1,8 @@
 package dev.lockstep.config;
 
 import dev.lockstep.protocol.bytes.CodecLimits;
+import dev.lockstep.protocol.view.Access;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.View;
@@ -11,8 +13,10 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** What the values of a cluster must be, each and together; in sentences. */
 final class ClusterRules {
@@ -38,7 +42,7 @@ final class ClusterRules {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
 
   /** Each organisation that founds a Fabric service brings one. */
-  private static final int MAX_AUTHORITIES = 16;
+  private static final int MAX_AUTHORITIES = 128;
 
   private static final int MAX_PORT = 65_535;
   private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._:%-]{1,253}");
@@ -205,5 +209,21 @@ final class ClusterRules {
                 next.next(),
                 m.tlsPin(),
                 m.signingKey()));
+  }
+
+  /** The access policy is null in a group that an earlier release has founded. */
+  static void checkAccess(
+      @Nullable Access access, Map<String, String> parameters, boolean knowsClients) {
+    if (access != null) {
+      access.encode();
+      Rule.require(
+          GroupRule.ORGANISATIONS.holdsUnder(ReservedParameters.rulesVersion(parameters)),
+          "access needs the parameter "
+              + ReservedParameters.RULES_VERSION
+              + " that 'lockstep init' wrote");
+      Rule.require(
+          knowsClients || access.organisations().isEmpty(),
+          "organisations need tls and certified clients; found a group without those with 'lockstep init'");
+    }
   }
 }

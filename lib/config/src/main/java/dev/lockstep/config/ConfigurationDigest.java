@@ -1,6 +1,7 @@
 package dev.lockstep.config;
 
 import dev.lockstep.config.ClusterConfig.Member;
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.view.Limits;
@@ -53,6 +54,9 @@ final class ConfigurationDigest {
       out.label("LEGACY-RULES");
     }
     ServiceParameters.encode(cluster.parameters(), out);
+    if (cluster.access() != null) {
+      out.label("ACCESS").bytes(new Bytes(cluster.access().encode()));
+    }
     long patience = limits.requestTimeoutMicros();
     return (patience == 0 ? out : out.i64(patience)).hash();
   }

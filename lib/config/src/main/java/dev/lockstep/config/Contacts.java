@@ -41,7 +41,8 @@ public final class Contacts {
   /** Somebody may have joined, or moved; and clients may have been revoked. */
   public void follow(View view) {
     followedOrNull = view;
-    trust.revoke(view.revokedIdentities());
+    trust.follow(view);
+    verifier.addAuthoritiesOf(view);
     view.everybody()
         .flatMap(each -> Contact.of(each, known.get(each.replica())).stream())
         .forEach(

@@ -97,7 +97,7 @@ public final class KnownViews {
    *
    * @param first what the group was when it was made
    */
-  View newest(View first) {
+  public View newest(View first) {
     return chain.isEmpty() ? first : chain.get(chain.size() - 1).view();
   }
 

@@ -179,7 +179,24 @@ public final class ManagerApprovals {
     return managers.needed() * (1 + SIGNATURE_BYTES);
   }
 
+  /** Joins signatures by their managers' keys, as far as they are valid. */
+  public byte[] merge(byte[] statement, Map<Bytes, Bytes> byKey) {
+    SortedMap<Integer, Bytes> signatures = new TreeMap<>();
+    byKey.forEach((key, signature) -> signatures.put(managers.keys().indexOf(key), signature));
+    return merge(statement, List.of(encode(signatures.tailMap(0))));
+  }
+
+  /** One manager's signature of a statement. */
+  public Bytes sign(byte[] statement, ManagerKey key) {
+    return key.signer().sign(signed(statement));
+  }
+
   private byte[] signed(byte[] statement) {
+    return signed(cluster, statement);
+  }
+
+  /** What a manager signs to approve a statement in the group with this name. */
+  public static byte[] signed(Digest cluster, byte[] statement) {
     return new Encoder()
         .label("LOCKSTEP-SERVICE-APPROVAL")
         .digest(cluster)

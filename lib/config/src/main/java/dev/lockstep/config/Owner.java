@@ -1,14 +1,19 @@
 package dev.lockstep.config;
 
+import dev.lockstep.crypto.ClientAuthority;
+import dev.lockstep.crypto.ClientKey;
 import dev.lockstep.crypto.ManagerKey;
+import dev.lockstep.crypto.Pem;
 import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.view.Names;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,24 +29,73 @@ import org.jspecify.annotations.Nullable;
  * sign. The managers are then listed in the order of the members, and change with them.
  *
  * @param managerKey null in a file of an earlier release
+ * @param organisation null in such a file too, and in one without a manager key
+ * @param authority certifies the organisation's clients
  */
 @NullMarked
-public record Owner(ClusterConfig.Member replica, @Nullable Bytes managerKey) {
+public record Owner(
+    ClusterConfig.Member replica,
+    @Nullable Bytes managerKey,
+    @Nullable String organisation,
+    @Nullable X509Certificate authority) {
+  static final String ORGANISATION = "organisation";
+  static final String AUTHORITY = "authority";
   static final String MANAGER_KEY = "manager-key";
+
+  /** Refuses a name or a key that no view could hold. */
+  public Owner {
+    if (organisation != null) {
+      Names.checked(organisation, "an organisation");
+    }
+    if (authority != null) {
+      ClientKey.of(authority.getPublicKey());
+    }
+  }
+
+  /** One that names no organisation. */
+  public Owner(ClusterConfig.Member replica, @Nullable Bytes managerKey) {
+    this(replica, managerKey, null, null);
+  }
+
+  /** The name of the organisation of an owner that has chosen none. */
+  public static String defaultName(int replica) {
+    return "owner-" + replica;
+  }
+
+  /** The name of its organisation. */
+  public String name() {
+    return organisation == null ? defaultName(replica.id()) : organisation;
+  }
 
   /** Where the manager key of a replica's owner is, outside the folder that goes to a server. */
   public static Path folder(Path clusterFolder, int replica) {
     return clusterFolder.resolve("manager-" + replica);
   }
 
-  /** Makes the owner's manager key, and adds its public half to the replica's public file. */
+  /** As {@link #generateKeys}, for an organisation with the {@link #defaultName}. */
   public static void generateKey(Path clusterFolder, int replica, Path publicFile)
       throws IOException {
+    generateKeys(clusterFolder, replica, defaultName(replica), publicFile);
+  }
+
+  /** Makes the owner's manager key and client authority, and adds both to the public file. */
+  public static void generateKeys(
+      Path clusterFolder, int replica, String organisation, Path publicFile) throws IOException {
+    Path folder = Folders.createPrivate(folder(clusterFolder, replica));
     ManagerKey key = ManagerKey.generate();
-    key.write(Folders.createPrivate(folder(clusterFolder, replica)).resolve(ManagerFiles.KEY_FILE));
+    key.write(folder.resolve(ManagerFiles.KEY_FILE));
+    ClientAuthority authority = ClientAuthority.generate(organisation);
+    authority.write(Folders.createPrivate(folder.resolve(AUTHORITY)));
     Files.writeString(
         publicFile,
-        "    %s: \"%s\"\n".formatted(MANAGER_KEY, new SigningPublicKey(key.publicKey())),
+        "    %s: \"%s\"\n    %s: \"%s\"\n    %s: |\n%s"
+            .formatted(
+                MANAGER_KEY,
+                new SigningPublicKey(key.publicKey()),
+                ORGANISATION,
+                organisation,
+                AUTHORITY,
+                Pem.text(authority.certificate()).indent(6)),
         StandardOpenOption.APPEND);
   }
 

@@ -8,25 +8,30 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Clients that may not connect any more, although their certificates are in force: a file beside
  * {@code cluster.yaml}, with one identity in a line and what there is to say of it behind a hash.
- * It decides about connections only, never about what is valid, so replicas may know different ones
- * for a while. Safe for any thread.
+ * Replicas add the clients that organisations revoke, and a restore carries all into its view.
+ * Until then it decides about connections only, never about what is valid, so replicas may know
+ * different ones for a while. Safe for any thread.
  */
 public final class RevokedClients {
-  static final String FILE = "revoked-clients";
+  public static final String FILE = "revoked-clients";
 
   /** Nobody, for ever. */
   public static final RevokedClients NONE = new RevokedClients(null);
 
   private static final Pattern ID = Pattern.compile("c([0-9a-f]{1,16})-([0-9a-f]{1,16})");
+
+  private static final String OWNER = " revoked by ";
 
   private final Path fileOrNull;
   private volatile Set<ClientId> revoked = Set.of();
@@ -66,8 +71,19 @@ public final class RevokedClients {
     return !before.containsAll(revoked);
   }
 
-  static Set<ClientId> read(Path file) throws IOException {
-    Set<ClientId> read = new HashSet<>();
+  /** The identities in a file, which need not be there. */
+  public static Set<ClientId> read(Path file) throws IOException {
+    return readWithOwners(file).keySet();
+  }
+
+  /** What the line of a client says that its organisation has revoked. */
+  public static String remark(ClientId client, String organisation) {
+    return client + OWNER + organisation;
+  }
+
+  /** The identities in their order, each with the organisation that has revoked it, or "". */
+  public static Map<ClientId, String> readWithOwners(Path file) throws IOException {
+    Map<ClientId, String> read = new LinkedHashMap<>();
     int number = 0;
     try {
       for (String line : Files.readAllLines(file)) {
@@ -75,7 +91,8 @@ public final class RevokedClients {
         String text = line.replaceFirst("#.*", "").strip();
         if (!text.isEmpty()) {
           int at = number;
-          read.add(
+          int owner = line.lastIndexOf(OWNER);
+          read.put(
               parse(text)
                   .orElseThrow(
                       () ->
@@ -85,11 +102,12 @@ public final class RevokedClients {
                                   + at
                                   + ": '"
                                   + text
-                                  + "' is not a client identity like c12ab-34cd")));
+                                  + "' is not a client identity like c12ab-34cd")),
+              owner < 0 ? "" : line.substring(owner + OWNER.length()));
         }
       }
     } catch (NoSuchFileException e) {
-      return Set.of();
+      return Map.of();
     } catch (CharacterCodingException e) {
       throw new ConfigException(file + " is not valid UTF-8", e);
     }
@@ -108,12 +126,31 @@ public final class RevokedClients {
         : Optional.empty();
   }
 
-  /** Adds a line. */
-  static void add(Path file, ClientId client, String name) throws IOException {
-    if (!read(file).contains(client)) {
+  /**
+   * Adds a line for each of these that the file lacks, so that a restore here finds them.
+   *
+   * @param ordered the identities that organisations have revoked, with a remark on each
+   */
+  public void keep(Map<ClientId, String> ordered) throws IOException {
+    if (fileOrNull != null && !revoked.containsAll(ordered.keySet())) {
+      add(fileOrNull, ordered);
+      refresh();
+    }
+  }
+
+  /** Adds a line for each identity that the file lacks. */
+  static void add(Path file, Map<ClientId, String> remarks) throws IOException {
+    Set<ClientId> known = read(file);
+    String lines =
+        remarks.entrySet().stream()
+            .filter(each -> !known.contains(each.getKey()))
+            .map(each -> each.getKey() + "  # " + each.getValue() + "\n")
+            .collect(Collectors.joining());
+    if (!lines.isEmpty()) {
+      boolean isOpenLine = Files.exists(file) && !("\n" + Files.readString(file)).endsWith("\n");
       Files.writeString(
           file,
-          client + "  # " + name + "\n",
+          (isOpenLine ? "\n" : "") + lines,
           StandardOpenOption.CREATE,
           StandardOpenOption.APPEND,
           StandardOpenOption.SYNC);

@@ -16,9 +16,11 @@ public final class ViewProofs {
         cluster.view(),
         cluster.domains(),
         verifier,
-        view ->
-            view.everybody()
-                .flatMap(each -> Contact.of(each, (ClusterConfig.Member) null).stream())
-                .forEach(member -> verifier.add(member.id(), member.signingKey())));
+        view -> {
+          verifier.addAuthoritiesOf(view);
+          view.everybody()
+              .flatMap(each -> Contact.of(each, (ClusterConfig.Member) null).stream())
+              .forEach(member -> verifier.add(member.id(), member.signingKey()));
+        });
   }
 }

@@ -1,7 +1,9 @@
 package dev.lockstep.crypto;
 
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +30,24 @@ public record ClientCertificate(X509Certificate certificate, Bytes endorsement) 
   /** The identity that replicas derive from the key. */
   public ClientId id() {
     return publicKey().id();
+  }
+
+  /** The roles that its authority has given it. */
+  public List<String> roles() {
+    Endorsement claims = X509Issuer.endorsementOrNull(certificate);
+    return claims == null ? List.of() : claims.roles();
+  }
+
+  /** What it presents when it opens a session; empty if no known authority has certified it. */
+  public Bytes presented(ClusterTrust trust) {
+    Endorsement named = X509Issuer.endorsementOrNull(certificate);
+    if (named != null) {
+      return named.encode();
+    }
+    Endorsement unnamed = endorsement.length() == 0 ? null : trust.claimsOrNull(certificate);
+    byte[] proof =
+        new Encoder().raw(publicKey().point().array()).raw(endorsement.array()).toByteArray();
+    return unnamed == null ? Bytes.EMPTY : unnamed.withProof(new Bytes(proof)).encode();
   }
 
   /** For how long it was issued, in whole days and at least one. */

@@ -62,6 +62,15 @@ public record ClientKey(Bytes point) {
         new Bytes(Arrays.copyOfRange(encoded, X509_PREFIX.length, encoded.length)));
   }
 
+  /** The key in an X.509 SubjectPublicKeyInfo, if it is one of P-256 in its usual encoding. */
+  public static Optional<ClientKey> ofEncoded(Bytes encoded) {
+    byte[] bytes = encoded.array();
+    return bytes.length == X509_PREFIX.length + BYTES
+            && Arrays.equals(bytes, 0, X509_PREFIX.length, X509_PREFIX, 0, X509_PREFIX.length)
+        ? decode(bytes, X509_PREFIX.length)
+        : Optional.empty();
+  }
+
   /** Implementations differ in what they make of other points, so none is let through. */
   private static boolean isOnCurve(Bytes point) {
     if (point.length() != BYTES) {

@@ -5,13 +5,18 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
+import dev.lockstep.protocol.view.View;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
@@ -24,7 +29,7 @@ public final class ClusterVerifier implements Verifier {
 
   private final Digest cluster;
   private final Map<Integer, Check> replicas = new ConcurrentHashMap<>();
-  private final List<PublicKey> authorities;
+  private final Set<PublicKey> authorities = new CopyOnWriteArraySet<>();
   private final SignatureProvider provider;
   private final Map<ClientId, KnownClient> known;
 
@@ -58,7 +63,7 @@ public final class ClusterVerifier implements Verifier {
     this.cluster = cluster;
     this.provider = provider;
     replicas.forEach(this::add);
-    this.authorities = authorities.stream().map(X509Certificate::getPublicKey).toList();
+    authorities.forEach(each -> this.authorities.add(each.getPublicKey()));
 
     known = new LeastRecentlyUsed(knownClients);
   }
@@ -66,6 +71,34 @@ public final class ClusterVerifier implements Verifier {
   /** Another replica belongs to the group; an id has one key for ever. */
   public void add(int replica, SigningPublicKey key) {
     replicas.putIfAbsent(replica, provider.ed25519Check(key.toPublicKey()));
+  }
+
+  /** The clients of a view's organisations sign requests too, unless the cluster is open. */
+  public void addAuthoritiesOf(View view) {
+    if (!authorities.isEmpty()) {
+      ClusterTrust.authoritiesOf(view).forEach(each -> authorities.add(each.key()));
+    }
+  }
+
+  @Override
+  public boolean endorses(Bytes authorityKey, ClientId client, Endorsement endorsement) {
+    byte[] proof = endorsement.proof().array();
+    int keyBytes = endorsement.name().isEmpty() ? ClientKey.BYTES : 0;
+    if (proof.length != keyBytes + SignatureProvider.SIGNATURE_BYTES) {
+      return false;
+    }
+    Optional<byte[]> statement =
+        keyBytes == 0
+            ? Optional.of(endorsement.statement(cluster, client))
+            : ClientKey.decode(proof, 0)
+                .filter(key -> key.id().equals(client))
+                .map(key -> ClientAuthority.endorsement(cluster, key));
+    Optional<ClientKey> authority = ClientKey.ofEncoded(authorityKey);
+    return statement.isPresent()
+        && authority.isPresent()
+        && provider
+            .p256Check(authority.get().toPublicKey())
+            .verify(statement.get(), Arrays.copyOfRange(proof, keyBytes, proof.length));
   }
 
   /** The key that was given for this id is not that of the replica which joined under it. */

@@ -209,7 +209,7 @@ public final class Pem {
     }
   }
 
-  static X509Certificate readCertificate(Path file) throws IOException {
+  public static X509Certificate readCertificate(Path file) throws IOException {
     try {
       return certificate(text(CERTIFICATE, read(file, CERTIFICATE)));
     } catch (IllegalArgumentException e) {

@@ -1,5 +1,7 @@
 package dev.lockstep.crypto;
 
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.message.Endorsement;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -14,6 +16,10 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.BERTags;
+import org.bouncycastle.asn1.DEROctetString;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
@@ -37,7 +43,28 @@ final class X509Issuer {
   /** Clocks of other machines may be behind. */
   static final Duration BEFORE = Duration.ofDays(1);
 
+  /** The extension that holds an {@link Endorsement}. Its number is a random UUID (ITU-T X.667). */
+  private static final String ENDORSEMENT = "2.25.2451880588589402822532189533401167690";
+
   private X509Issuer() {}
+
+  /** Null if the certificate has none. Its proof is not checked. */
+  static Endorsement endorsementOrNull(X509Certificate certificate) {
+    byte[] value = certificate.getExtensionValue(ENDORSEMENT);
+    try {
+      return value == null ? null : Endorsement.decodeOrNull(new Bytes(octets(octets(value))));
+    } catch (IllegalArgumentException | IllegalStateException damaged) {
+      return null;
+    }
+  }
+
+  private static byte[] octets(byte[] der) {
+    // Anything else could be nested deeply enough to exhaust the parser's stack.
+    if (der.length == 0 || der[0] != BERTags.OCTET_STRING) {
+      throw new IllegalArgumentException("no octet string");
+    }
+    return ASN1OctetString.getInstance(der).getOctets();
+  }
 
   /** For whoever is known by the key itself. */
   static X509Certificate selfSigned(String name, KeyPair keys) {
@@ -67,7 +94,11 @@ final class X509Issuer {
 
   /** For a client. */
   static X509Certificate client(
-      String name, PublicKey key, ClientAuthority authority, Duration life) {
+      String name,
+      PublicKey key,
+      ClientAuthority authority,
+      Duration life,
+      Endorsement endorsement) {
     try {
       return build(
           name,
@@ -77,8 +108,12 @@ final class X509Issuer {
           new BasicConstraints(false),
           KeyUsage.digitalSignature,
           new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth},
-          life);
-    } catch (CertificateEncodingException e) {
+          life,
+          new Extension(
+              new ASN1ObjectIdentifier(ENDORSEMENT),
+              false,
+              new DEROctetString(endorsement.encode().array()).getEncoded()));
+    } catch (CertificateEncodingException | IOException e) {
       throw new IllegalArgumentException("the authority's certificate cannot be read", e);
     }
   }
@@ -91,7 +126,8 @@ final class X509Issuer {
       BasicConstraints constraints,
       int usage,
       KeyPurposeId[] purposes,
-      Duration life) {
+      Duration life,
+      Extension... more) {
     Instant now = Instant.now();
     JcaX509v3CertificateBuilder builder =
         new JcaX509v3CertificateBuilder(
@@ -106,6 +142,9 @@ final class X509Issuer {
       builder.addExtension(Extension.keyUsage, true, new KeyUsage(usage));
       if (purposes.length > 0) {
         builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
+      }
+      for (Extension extension : more) {
+        builder.addExtension(extension);
       }
       return new JcaX509CertificateConverter()
           .getCertificate(builder.build(new JcaContentSignerBuilder(SIGNATURE).build(issuerKey)));

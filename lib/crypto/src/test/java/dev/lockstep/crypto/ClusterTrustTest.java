@@ -66,7 +66,7 @@ class ClusterTrustTest {
     both.revoke(List.of(bob.id().bytes(), ClusterTrust.identity(authority.certificate()).bytes()));
     assertThat(both.isRevoked(bob.id())).isTrue();
     assertThat(both.isRevoked(alice.id())).isFalse();
-    assertThat(both.revokedAuthorities()).isEqualTo(1);
+
     assertThat(both.isClient(new X509Certificate[] {alice.certificate()})).isFalse();
     assertThat(both.isClient(new X509Certificate[] {bob.certificate()})).isTrue();
   }
@@ -83,7 +83,9 @@ class ClusterTrustTest {
     ClientAuthority ended =
         new ClientAuthority(
             keys.getPrivate(),
-            X509Issuer.client("ended", keys.getPublic(), authority, Duration.ofSeconds(-1)));
+            authority
+                .certify(CLUSTER, "ended", keys.getPublic(), Duration.ofSeconds(-1))
+                .certificate());
     X509Certificate alice = ended.issue(CLUSTER, "alice").certificate();
     X509Certificate bob = authority.issue(CLUSTER, "bob", Duration.ofDays(1)).certificate();
     ClusterTrust both =

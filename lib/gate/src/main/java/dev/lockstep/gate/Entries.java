@@ -29,6 +29,7 @@ final class Entries {
           "executeOrdered",
           "executeUnordered",
           "execute",
+          "needs",
           "reply",
           "onUpgrade",
           "migrate",

@@ -1,6 +1,7 @@
 package dev.lockstep.network;
 
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
 import io.netty.channel.EventLoop;
 
 /**
@@ -10,6 +11,11 @@ import io.netty.channel.EventLoop;
 public interface ClientConnection {
   /** Who the client is: proven by its certificate, or claimed if there is no TLS. Any thread. */
   ClientId client();
+
+  /** What its certificate says of it; null if that is nothing. Any thread. */
+  default Endorsement claimsOrNull() {
+    return null;
+  }
 
   /**
    * The event loop of this connection; see {@link ClientListener.Handler#onLeaving}. Any thread.

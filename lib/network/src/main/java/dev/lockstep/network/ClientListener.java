@@ -4,6 +4,7 @@ import dev.lockstep.network.NetworkCounters.Event;
 import dev.lockstep.network.wire.Greeting;
 import dev.lockstep.network.wire.GroupId;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -183,12 +184,16 @@ public final class ClientListener implements AutoCloseable {
 
   /** Ends the connections of clients that are revoked by now. Any thread. */
   public void endRevoked() {
-    end(connected(), client -> config.trust.isRevoked(client.client));
+    end(connected(), client -> config.trust.isRevoked(client.client, client.claimsOrNull));
   }
 
   /** Ends all connections: whoever may connect does so again. Any thread. */
-  public void endAll() {
+  void endAll() {
     end(connected(), client -> true);
+  }
+
+  private Endorsement claimsOf(X509Certificate certificateOrNull) {
+    return certificateOrNull == null ? null : config.trust.claimsOf(certificateOrNull);
   }
 
   private List<Client> connected() {
@@ -213,7 +218,7 @@ public final class ClientListener implements AutoCloseable {
     synchronized (clients) {
       closed = true;
     }
-    end(connected(), client -> true);
+    endAll();
     if (freed != null && !freed.channel().eventLoop().inEventLoop()) {
       freed.awaitUninterruptibly();
     }
@@ -234,6 +239,7 @@ public final class ClientListener implements AutoCloseable {
     private final ClientId client;
     private final Connection connection;
     private final X509Certificate certificateOrNull;
+    private final Endorsement claimsOrNull;
     private final PartialRequests.Account partial;
     private volatile Instant certificateEnd;
     private Object attachment;
@@ -248,6 +254,12 @@ public final class ClientListener implements AutoCloseable {
       this.place = place;
       partial = partials.new Account(client, this::evict);
       certificateOrNull = Tls.peerCertificateOrNull(connection.channel());
+      claimsOrNull = claimsOf(certificateOrNull);
+    }
+
+    @Override
+    public Endorsement claimsOrNull() {
+      return claimsOrNull;
     }
 
     /** Found at the first look, which keeps that work out of a burst of connections. */
@@ -438,7 +450,7 @@ public final class ClientListener implements AutoCloseable {
 
   private final class ClientJudge implements Doorman.Judge {
     @Override
-    public Greeting.Reason refuse(Greeting greeting, byte[] key) {
+    public Greeting.Reason refuse(Greeting greeting, X509Certificate shownOrNull) {
       if (!(greeting instanceof Greeting.ClientHello hello)) {
         return Greeting.Reason.ROLE;
       }
@@ -446,10 +458,11 @@ public final class ClientListener implements AutoCloseable {
       if (stranger != null) {
         return stranger;
       }
-      if (key != null && !ClientId.ofKey(key).equals(hello.client())) {
+      if (shownOrNull != null
+          && !ClientId.ofKey(shownOrNull.getPublicKey().getEncoded()).equals(hello.client())) {
         return Greeting.Reason.IDENTITY;
       }
-      if (config.trust.isRevoked(hello.client())) {
+      if (config.trust.isRevoked(hello.client(), claimsOf(shownOrNull))) {
         return Greeting.Reason.REVOKED;
       }
       return seats.take(hello.client()) ? null : Greeting.Reason.FULL;

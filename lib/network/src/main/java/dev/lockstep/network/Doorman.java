@@ -21,6 +21,7 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -41,10 +42,11 @@ final class Doorman {
     /**
      * Whether this hello is accepted.
      *
-     * @param key the public key that the other end has proven to hold, or null without TLS
+     * @param shownOrNull the certificate whose key the other end has proven to hold; null without
+     *     TLS
      * @return null, or why not
      */
-    Greeting.Reason refuse(Greeting hello, byte[] key);
+    Greeting.Reason refuse(Greeting hello, X509Certificate shownOrNull);
 
     /** Who is let in at all. */
     GroupId group();
@@ -272,7 +274,7 @@ final class Doorman {
         reason =
             hello instanceof Greeting.OtherVersion
                 ? Greeting.Reason.VERSION
-                : judge.refuse(hello, ssl == null ? null : Tls.peerKey(ssl));
+                : judge.refuse(hello, ssl == null ? null : Tls.peerCertificate(ssl));
       } catch (DecodeException | SSLException e) {
         end(Event.BAD_GREETING, "sent an invalid greeting: " + e.getMessage());
         return;

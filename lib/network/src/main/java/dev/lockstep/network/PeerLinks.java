@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslProvider;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -356,7 +357,8 @@ public final class PeerLinks implements AutoCloseable {
 
   private final class PeerJudge implements Doorman.Judge {
     @Override
-    public Greeting.Reason refuse(Greeting greeting, byte[] key) {
+    public Greeting.Reason refuse(Greeting greeting, X509Certificate shownOrNull) {
+      byte[] key = shownOrNull == null ? null : shownOrNull.getPublicKey().getEncoded();
       if (!(greeting instanceof Greeting.ReplicaHello hello)) {
         return Greeting.Reason.ROLE;
       }

@@ -86,16 +86,18 @@ final class Tls {
 
   /** The encoded public key that the other end has proven to hold. */
   static byte[] peerKey(SslHandler handler) throws SSLPeerUnverifiedException {
-    return handler.engine().getSession().getPeerCertificates()[0].getPublicKey().getEncoded();
+    return peerCertificate(handler).getPublicKey().getEncoded();
+  }
+
+  static X509Certificate peerCertificate(SslHandler handler) throws SSLPeerUnverifiedException {
+    return (X509Certificate) handler.engine().getSession().getPeerCertificates()[0];
   }
 
   /** The certificate that the other end has shown, or null without TLS. */
   static X509Certificate peerCertificateOrNull(Channel channel) {
     SslHandler handler = channel.pipeline().get(SslHandler.class);
     try {
-      return handler == null
-          ? null
-          : (X509Certificate) handler.engine().getSession().getPeerCertificates()[0];
+      return handler == null ? null : peerCertificate(handler);
     } catch (SSLPeerUnverifiedException closed) {
       return null;
     }

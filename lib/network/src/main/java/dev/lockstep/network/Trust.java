@@ -1,6 +1,7 @@
 package dev.lockstep.network;
 
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 
@@ -28,8 +29,17 @@ public interface Trust {
     return client.getNotAfter().toInstant();
   }
 
-  /** Whether this client may not connect any more, whatever its certificate says. */
-  default boolean isRevoked(ClientId client) {
+  /** What its authority says of an admitted client, or null. May check a signature. */
+  default Endorsement claimsOf(X509Certificate client) {
+    return null;
+  }
+
+  /**
+   * Whether this client may not connect any more, whatever its certificate says.
+   *
+   * @param claims those of {@link #claimsOf}
+   */
+  default boolean isRevoked(ClientId client, Endorsement claims) {
     return false;
   }
 }

@@ -1,6 +1,7 @@
 package dev.lockstep.network;
 
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -84,7 +85,7 @@ final class Identities implements Trust {
   }
 
   @Override
-  public boolean isRevoked(ClientId client) {
+  public boolean isRevoked(ClientId client, Endorsement claims) {
     return revoked.contains(client);
   }
 }

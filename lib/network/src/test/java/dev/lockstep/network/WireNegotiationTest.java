@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.security.cert.X509Certificate;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -109,7 +110,7 @@ class WireNegotiationTest {
     Doorman.Judge anybody =
         new Doorman.Judge() {
           @Override
-          public Greeting.Reason refuse(Greeting hello, byte[] key) {
+          public Greeting.Reason refuse(Greeting hello, X509Certificate shown) {
             return null;
           }
 

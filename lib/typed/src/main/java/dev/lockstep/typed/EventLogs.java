@@ -3,6 +3,7 @@ package dev.lockstep.typed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.lockstep.api.ClientIdentity;
+import dev.lockstep.api.Need;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Field;
 import java.util.List;
@@ -88,6 +89,15 @@ final class EventLogs {
   byte @Nullable [] reread(String name, byte[] json, int version) {
     Declared found = declared.get(name);
     return found == null ? null : found.log.reread(json, version);
+  }
+
+  /** What a command whose query starts at the offset needs. */
+  static Need need(byte[] command, int from) {
+    try {
+      return TypedMethod.need(Need.READ, query(command, from).log);
+    } catch (RefusedException malformed) {
+      return Need.all(Need.READ);
+    }
   }
 
   /** Answers a command whose query starts at the offset, or throws {@link RefusedException}. */

@@ -1,5 +1,6 @@
 package dev.lockstep.typed;
 
+import dev.lockstep.api.Enrolment;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.SortedStore;
@@ -175,6 +176,10 @@ final class Scope {
           "only a call or a timer has a time, a caller, random numbers and pushes");
     }
     return context;
+  }
+
+  Enrolment enrolment() {
+    return isTimer ? Enrolment.NONE : context().enrolment();
   }
 
   UUID caller() {

@@ -2,6 +2,7 @@ package dev.lockstep.typed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.lockstep.api.Need;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hasNames whether the argument is an object of {@link Parameters}
  * @param result null if it is void
+ * @param need what its caller must have
  */
 @NullMarked
 record TypedMethod(
@@ -26,7 +28,8 @@ record TypedMethod(
     int since,
     boolean hasNames,
     Codec argument,
-    @Nullable Codec result) {
+    @Nullable Codec result,
+    Need need) {
   private record Nothing() {}
 
   /** No text, null, or an empty object. */
@@ -67,7 +70,20 @@ record TypedMethod(
         argumentOf(method, where),
         method.getReturnType() == void.class
             ? null
-            : Codecs.of(method.getGenericReturnType(), "the result of " + where));
+            : Codecs.of(method.getGenericReturnType(), "the result of " + where),
+        needOf(method));
+  }
+
+  private static Need needOf(Method method) {
+    Role role = method.getAnnotation(Role.class);
+    return role != null
+        ? Need.role(role.value())
+        : need(method.isAnnotationPresent(Read.class) ? Need.READ : Need.WRITE, method.getName());
+  }
+
+  /** The key ends with parentheses, so that a prefix can mean one name alone. */
+  static Need need(String right, String name) {
+    return Need.key(right, (name + "()").getBytes(UTF_8));
   }
 
   private static Codec argumentOf(Method method, String where) {

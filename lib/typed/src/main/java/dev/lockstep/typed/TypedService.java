@@ -1,10 +1,13 @@
 package dev.lockstep.typed;
 
+import dev.lockstep.api.AccessControlled;
 import dev.lockstep.api.ClientIdentity;
 import dev.lockstep.api.DirectQueries;
+import dev.lockstep.api.Enrolment;
 import dev.lockstep.api.ExecutionRule;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Need;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.SortedStore;
@@ -20,6 +23,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -29,6 +33,7 @@ import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +60,8 @@ public abstract class TypedService extends StoredService
         Replier,
         DirectQueries,
         StoredValues,
-        ManagedService {
+        ManagedService,
+        AccessControlled {
   /** The code of the refusal of a call that would grow the state beyond the quota. */
   public static final String QUOTA_EXCEEDED = "state-quota-exceeded";
 
@@ -112,12 +118,12 @@ public abstract class TypedService extends StoredService
         }
       }
       for (Method method : type.getDeclaredMethods()) {
-        if (method.isAnnotationPresent(Read.class) || method.isAnnotationPresent(Since.class)) {
+        if (Stream.of(Read.class, Since.class, Role.class).anyMatch(method::isAnnotationPresent)) {
           throw new IllegalArgumentException(
               type.getSimpleName()
                   + "."
                   + method.getName()
-                  + " has @Read or @Since, which belong on the interface");
+                  + " has @Read, @Since or @Role, which belong on the interface");
         }
       }
     }
@@ -178,6 +184,11 @@ public abstract class TypedService extends StoredService
   /** The authenticated caller. In a timer it is an identity that nobody has. */
   protected final ClientIdentity caller() {
     return new ClientIdentity(scope.caller());
+  }
+
+  /** The caller's organisation, name and roles. In a timer they are empty. */
+  protected Enrolment enrolment() {
+    return scope.enrolment();
   }
 
   /** The group's time. */
@@ -271,6 +282,21 @@ public abstract class TypedService extends StoredService
   }
 
   @Override
+  public final List<Need> needs(byte[] command, Kind kind) {
+    if (kind == Kind.DIRECT) {
+      return List.of(); // it only describes the methods
+    } else if (kind == Kind.ATTESTATION) {
+      return kind.defaultNeeds();
+    }
+    String name = TypedCalls.firstWord(command);
+    TypedMethod method = methods.get(name);
+    if (name.equals(EventLogs.READ)) {
+      return List.of(EventLogs.need(command, TypedCalls.after(name, command)));
+    }
+    return method == null ? kind.defaultNeeds() : List.of(method.need());
+  }
+
+  @Override
   protected final byte[] execute(byte[] command, MessageContext context, SortedStore store) {
     if (quota.isCommand(command, context)) {
       scope.begin(context, context.serviceVersion(), true);
@@ -289,6 +315,9 @@ public abstract class TypedService extends StoredService
         throw new RefusedException(
             RefusedException.UNKNOWN_METHOD,
             "version " + version + " of the service has no method '" + Mismatch.shown(name) + "'");
+      } else if (method.need().isRole() && !context.enrolment().hasRole(method.need().name())) {
+        // Without an access policy nobody has a role, and the replica refuses nothing.
+        throw new RefusedException("forbidden", "this client lacks " + method.need());
       } else if (method.isRead()) {
         context.markAsRead();
         return method.call(this, command, from, version);

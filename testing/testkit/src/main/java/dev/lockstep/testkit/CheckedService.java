@@ -226,7 +226,7 @@ final class CheckedService<S extends Executable & Recoverable> {
         execute(
             copy.service,
             new byte[][] {step.command()},
-            List.of(new MessageContext(batch, read.client(), 1, 1, 0)));
+            List.of(new MessageContext(batch, read.client(), 1, 1, 0, read.permissionsOrNull())));
     String why = "; a read is ordered whenever the replicas' answers differ";
     if (!Arrays.equals(ordered.replies.get(0), answer)) {
       findings.add(

@@ -2,12 +2,15 @@ package dev.lockstep.testkit;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.api.TimedService;
 import dev.lockstep.api.TimerFailure;
+import dev.lockstep.config.Grants;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +56,7 @@ record DirectInvoker(
   @Override
   public byte[] invokeOrdered(byte[] operation) {
     MessageContext context = nextBatch();
+    requireRights(operation, context, AccessControlled.Kind.ORDERED);
     byte[] result = service.executeOrdered(operation, context);
     showTimerFailures(context);
     return Objects.requireNonNullElse(
@@ -65,8 +69,18 @@ record DirectInvoker(
   @Override
   public byte[] invokeUnordered(byte[] operation) {
     nextBatch();
-    return Objects.requireNonNullElse(
-        service.executeUnordered(operation, contexts.unordered(client)), new byte[0]);
+    MessageContext context = contexts.unordered(client);
+    requireRights(operation, context, AccessControlled.Kind.UNORDERED);
+    return Objects.requireNonNullElse(service.executeUnordered(operation, context), new byte[0]);
+  }
+
+  private void requireRights(byte[] operation, MessageContext context, AccessControlled.Kind kind) {
+    if (context.permissionsOrNull() instanceof Grants caller) {
+      String refusal = caller.refusal(0, service, operation, kind);
+      if (refusal != null) {
+        throw new ForbiddenException("client " + caller.enrolment().name() + " " + refusal);
+      }
+    }
   }
 
   @Override

@@ -14,11 +14,13 @@ import dev.lockstep.config.Contact;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.config.ReservedParameters;
+import dev.lockstep.crypto.ClientAuthority;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.replica.ReplicaConfig;
+import dev.lockstep.protocol.view.Access;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.DiskVoteFiles;
@@ -402,9 +404,23 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
     return proxy;
   }
 
-  /** Credentials of a client that this cluster lets in. */
+  /** Another proxy, whose client has this name and these roles. Closed with the cluster. */
+  public ServiceProxy enrol(String name, String... roles) {
+    ClientCredentials credentials =
+        keys.authority().issue(config.clusterDigest(), name, ClientAuthority.LONG, List.of(roles));
+    ServiceProxy proxy = ServiceProxy.builder(config, credentials).clock(clock).build();
+    proxies.add(proxy);
+    return proxy;
+  }
+
+  /** Credentials of a client with the role {@code admin}. */
   public ClientCredentials newCredentials() {
-    return keys.authority().issue(config.clusterDigest(), "client-" + proxies.size());
+    return keys.authority()
+        .issue(
+            config.clusterDigest(),
+            "client-" + proxies.size(),
+            ClientAuthority.LONG,
+            List.of(Access.ADMIN));
   }
 
   /** The service of a replica as it is: another thread may be changing it. */

@@ -1,18 +1,27 @@
 package dev.lockstep.testkit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.lockstep.api.Enrolment;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.MessageContext.BatchContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.api.VersionedService;
+import dev.lockstep.config.AccessPolicy;
+import dev.lockstep.config.Grants;
 import dev.lockstep.gate.ServiceGate;
+import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.view.Access;
 import dev.lockstep.protocol.view.RulesVersion;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
@@ -33,6 +42,7 @@ public final class TestContexts {
   private final SplittableRandom seeds = new SplittableRandom(0);
   private BatchContext last = new BatchContext(0, 0, 0, 0, 0).withRulesVersion(RulesVersion.NEWEST);
   private long sequence;
+  private final Map<UUID, Grants> enrolled = new HashMap<>();
 
   /** With a {@link TestClock} that nobody advances. */
   public TestContexts() {
@@ -60,6 +70,25 @@ public final class TestContexts {
     last = last.withNumberFloor(Math.max(now, last.numberFloor() + Integer.MAX_VALUE));
   }
 
+  /**
+   * The identity of a client with this enrolment, which follows from its organisation and name. Its
+   * later calls have the rights of its built-in roles. Other clients have all rights, and no role.
+   */
+  public UUID enrol(Enrolment enrolment) {
+    UUID client =
+        UUID.nameUUIDFromBytes((enrolment.organisation() + "/" + enrolment.name()).getBytes(UTF_8));
+    ClientId id = new ClientId(client.getMostSignificantBits(), client.getLeastSignificantBits());
+    enrolled.put(
+        client,
+        new AccessPolicy(new Access(List.of(), Access.BUILT_IN), List.of()).grants(id, enrolment));
+    return client;
+  }
+
+  /** Calls a service directly as an {@linkplain #enrol enrolled} client, and drops its pushes. */
+  public Invoker invoker(SingleExecutable service, Enrolment caller) {
+    return invoker(service, enrol(caller), (client, message) -> {});
+  }
+
   /** The next ordered command of {@link #CLIENT}. */
   public MessageContext ordered() {
     return ordered(CLIENT);
@@ -85,7 +114,9 @@ public final class TestContexts {
             last.numberFloor());
     List<MessageContext> contexts = new ArrayList<>();
     for (UUID client : clients) {
-      contexts.add(new MessageContext(last, client, SESSION, ++sequence, contexts.size()));
+      contexts.add(
+          new MessageContext(
+              last, client, SESSION, ++sequence, contexts.size(), enrolled.get(client)));
     }
     return contexts;
   }
@@ -97,7 +128,7 @@ public final class TestContexts {
 
   /** A read. It has the time of the last batch, and not that of the clock. */
   public MessageContext unordered(UUID client) {
-    return new MessageContext(last, client, 0, 0, -1);
+    return new MessageContext(last, client, 0, 0, -1, enrolled.get(client));
   }
 
   /** Calls a service directly as {@link #CLIENT}, and drops its pushes. */

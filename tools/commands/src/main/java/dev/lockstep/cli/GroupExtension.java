@@ -1,6 +1,7 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.api.Executable;
+import dev.lockstep.api.Need;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.cli.backup.BackupState;
 import dev.lockstep.cli.cluster.Loss;
@@ -11,11 +12,13 @@ import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.GroupSession;
+import dev.lockstep.protocol.view.AccessRule;
 import dev.lockstep.protocol.view.ViewChange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -126,6 +129,16 @@ public interface GroupExtension {
    */
   default List<ApplicationUpgrade> upgrades(ClusterDirectory directory) throws IOException {
     return List.of();
+  }
+
+  /** The access rules of a new group with these parameters, besides those of the built-in roles. */
+  default List<AccessRule> foundingRules(Map<String, String> parameters) {
+    return List.of();
+  }
+
+  /** What the clients of a group without an access policy may do now, as the rules that keep it. */
+  default List<AccessRule> presentRights(GroupSession group) throws IOException {
+    return List.of(AccessRule.of(AccessRule.EVERYBODY, Need.READ, Need.WRITE));
   }
 
   /** The application's command with this statement, if it has one. */

@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.cli.access.AccessText;
 import dev.lockstep.cli.managers.QuotaOptions;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.DiskQuota;
@@ -17,6 +18,7 @@ import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.Weights;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -361,7 +363,8 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
         && (crashOnly || options.durability() != Durability.DURABLE)) {
       throw bad("a ledger needs a Byzantine group with durability 'durable': no other one signs");
     }
-    Applications.extension(named); // refuses parameters with which no replica would start
+    // Refuses parameters with which no replica would start.
+    builder.accessRules(Applications.extension(named).foundingRules(named));
     named.forEach(builder::parameter);
   }
 
@@ -430,7 +433,7 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
           member.host() + ", ports " + member.peerPort() + " and " + member.clientPort());
     }
     rows.put(made.firstClient() + "/", "a first client");
-    if (!cluster.isOpen()) {
+    if (Files.exists(made.path().resolve("authority"))) {
       rows.put(made.path().resolve("authority") + "/", "certifies clients; keep it safe");
     }
     if (!options.ownersManage()) {
@@ -441,10 +444,7 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
         (path, what) -> out.println("  " + path + " ".repeat(width - path.length() + 2) + what));
     if (options.ownersManage()) {
       out.printf("A change needs the approval of %d owners.%n", cluster.managers().needed());
-      if (!cluster.isOpen()) {
-        out.println(
-            "An owner who runs 'lockstep client-authority' certifies clients too, once all have its cluster.yaml.");
-      }
+      AccessText.organisations(cluster.access()).forEach(out::println);
     }
     if (!heavy.isEmpty() && !spec.commandLine().getParseResult().hasMatchedOption("--window")) {
       out.println(

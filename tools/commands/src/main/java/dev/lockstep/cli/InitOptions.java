@@ -2,20 +2,31 @@ package dev.lockstep.cli;
 
 import dev.lockstep.cli.options.RulesOption;
 import dev.lockstep.cli.options.StoreKind;
+import dev.lockstep.config.Authorities;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Hosts;
 import dev.lockstep.config.Owner;
 import dev.lockstep.config.ReservedParameters;
+import dev.lockstep.protocol.view.Access;
+import dev.lockstep.protocol.view.Names;
 import dev.lockstep.storage.ReplicaLog;
 import dev.lockstep.storage.rolling.DiskIndexes;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -27,6 +38,7 @@ import picocli.CommandLine.Option;
  */
 @NullMarked
 public final class InitOptions extends PlacementOptions {
+  private static final String FOUNDER = "founder";
   private static final int DEFAULT_BASE_PORT = 7000;
 
   @Option(
@@ -54,6 +66,14 @@ public final class InitOptions extends PlacementOptions {
           "Who may change the group. single: one new key; members: all but F of the owners of the"
               + " replicas in --join (default: ${DEFAULT-VALUE}).")
   private Managers managers = Managers.SINGLE;
+
+  @Option(
+      names = "--admin",
+      paramLabel = "ORGANISATION",
+      split = ",",
+      description =
+          "With --managers members: an organisation that may give the role admin, which has all rights (default: none).")
+  private List<String> admins = new ArrayList<>();
 
   @Option(
       names = "--store",
@@ -129,6 +149,14 @@ public final class InitOptions extends PlacementOptions {
     if (ownersManage() && owners.size() < 2) {
       throw bad("--managers members needs --join with the files of at least 2 replicas");
     }
+    if (!admins.isEmpty() && !ownersManage()) {
+      throw bad("--admin needs --managers members; a single owner may give every role");
+    }
+    List<X509Certificate> here = new ArrayList<>();
+    for (Path folder :
+        Files.isDirectory(directory()) ? Authorities.folders(directory()) : List.<Path>of()) {
+      here.add(Authorities.certificate(folder));
+    }
     return write(
         name,
         replicas,
@@ -139,8 +167,40 @@ public final class InitOptions extends PlacementOptions {
               }
               if (ownersManage()) {
                 builder.managers(Owner.asManagers(owners, builder.build().faults()));
+                addOrganisations(builder, owners, here, keys);
               }
             }));
+  }
+
+  /** A founder who is none of the owners gets an organisation too, for the first client. */
+  private void addOrganisations(
+      ClusterConfig.Builder builder,
+      List<Owner> owners,
+      List<X509Certificate> here,
+      ClusterKeys keys) {
+    Map<String, List<Owner>> byName =
+        owners.stream()
+            .collect(Collectors.groupingBy(Owner::name, TreeMap::new, Collectors.toList()));
+    byName.forEach(
+        (name, own) ->
+            builder.organisation(
+                name,
+                own.stream().map(Owner::authority).filter(Objects::nonNull).toList(),
+                own.stream().map(each -> each.replica().id()).toList(),
+                rolesOf(name)));
+    Set<String> names = new TreeSet<>(byName.keySet());
+    if (owners.stream().map(Owner::authority).noneMatch(here::contains)) {
+      builder.organisation(
+          FOUNDER, List.of(keys.authority().certificate()), List.of(), rolesOf(FOUNDER));
+      names.add(FOUNDER);
+    }
+    if (!names.containsAll(admins)) {
+      throw bad("--admin must name some of the organisations " + String.join(", ", names));
+    }
+  }
+
+  private List<String> rolesOf(String organisation) {
+    return admins.contains(organisation) ? List.of(Names.ALL) : Access.SHARED_ROLES;
   }
 
   private ClusterDirectory write(

@@ -2,6 +2,11 @@ package dev.lockstep.cli;
 
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.InvocationTimeoutException;
+import dev.lockstep.cli.access.ApproveCommand;
+import dev.lockstep.cli.access.GrantCommand;
+import dev.lockstep.cli.access.OrganisationCommand;
+import dev.lockstep.cli.access.ProposalsCommand;
+import dev.lockstep.cli.access.WithdrawCommand;
 import dev.lockstep.cli.backup.BackupCommand;
 import dev.lockstep.cli.backup.LogCommand;
 import dev.lockstep.cli.backup.RestoreCommand;
@@ -79,6 +84,11 @@ public final class Main implements Runnable {
           ClientCertCommand.class,
           ClientRevokeCommand.class,
           ClientAuthorityCommand.class,
+          GrantCommand.class,
+          OrganisationCommand.class,
+          ProposalsCommand.class,
+          ApproveCommand.class,
+          WithdrawCommand.class,
           UpCommand.class,
           StatusCommand.class,
           ViewCommand.class,

@@ -3,6 +3,7 @@ package dev.lockstep.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.lockstep.cli.access.AccessText;
 import dev.lockstep.cli.health.GroupFolder;
 import dev.lockstep.cli.health.GroupLines;
 import dev.lockstep.cli.health.HealthLines;
@@ -331,6 +332,10 @@ public final class StatusCommand implements Callable<Integer> {
     out.printf(
         "The group runs under %s.%n",
         hasManagers ? Upgrades.describe(rules) : "rules version " + rules);
+    if (hasManagers && !directory.cluster().isOpen()) {
+      AccessText.warnings(group.map(each -> each.survey().view()).orElseGet(directory::view))
+          .forEach(out::println);
+    }
     DefaultQuota.remindIfNone(directory, found, out);
     out.flush();
   }

@@ -4,17 +4,16 @@ import dev.lockstep.client.GroupManager;
 import dev.lockstep.client.GroupTuner;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
-import dev.lockstep.config.ClientSettings;
 import dev.lockstep.config.Clients;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Contact;
 import dev.lockstep.config.KnownViews;
+import dev.lockstep.config.Organisations;
 import dev.lockstep.config.Owner;
 import dev.lockstep.config.ViewProposal;
 import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.protocol.bytes.Bytes;
-import dev.lockstep.protocol.client.ClientConfig.Timing;
 import dev.lockstep.protocol.rules.ViewChangeRule;
 import dev.lockstep.protocol.view.Signed;
 import dev.lockstep.protocol.view.View;
@@ -78,6 +77,7 @@ public final class GroupSession implements AutoCloseable {
   private final ServiceProxy proxy;
   private final GroupManager manager;
   private final Map<Integer, Bytes> newcomers = new HashMap<>();
+  private final Map<Integer, Owner> publicFiles = new HashMap<>();
   private ClusterDirectory directory;
   private @Nullable Path proposalFile;
   private @Nullable List<ManagerKey> keys;
@@ -99,14 +99,8 @@ public final class GroupSession implements AutoCloseable {
     }
     AdminClient.refuseCopy(directory);
     ClientDirectory client = Clients.forManagement(directory);
-    Timing timing =
-        client.settings().timing().withCallTimeout(TimeUnit.SECONDS.toMicros(timeoutSeconds));
     listener.connecting();
-    proxy =
-        ServiceProxy.builder(client.cluster(), client.credentials())
-            .settings(new ClientSettings(timing, client.settings().queuedCalls()))
-            .views(client.views())
-            .build();
+    proxy = OwnerConnection.connect(client, timeoutSeconds);
     manager = new GroupManager(directory.cluster(), proxy, List.of());
     try {
       manager.refresh(timeoutSeconds);
@@ -166,7 +160,10 @@ public final class GroupSession implements AutoCloseable {
             || manager.chain().stream().anyMatch(each -> each.view().anyOrNull(id) != null));
   }
 
-  /** From now on, {@link #change} writes the change to this new file instead of making it. */
+  /**
+   * From now on, {@link #change} writes the change to this new file instead of making it. An empty
+   * path stands for the group, which keeps it.
+   */
   public void proposeTo(Path file) {
     proposalFile = file;
   }
@@ -186,6 +183,11 @@ public final class GroupSession implements AutoCloseable {
     newcomers.putIfAbsent(replica, managerKey);
   }
 
+  /** Says whose a new replica is. */
+  void introduce(Owner owner) {
+    publicFiles.put(owner.replica().id(), owner);
+  }
+
   /** Refuses a change before anything is prepared for it that the group would not accept. */
   public void requireManagerKey() {
     List<Bytes> managers = manager.view().managers().keys();
@@ -194,9 +196,7 @@ public final class GroupSession implements AutoCloseable {
         && keys().stream().map(ManagerKey::publicKey).filter(managers::contains).count() < needed) {
       throw new GroupException(
           needed > 1
-              ? "changing the group needs the approval of "
-                  + needed
-                  + " managers; add --propose FILE"
+              ? "changing the group needs the approval of " + needed + " managers; add --propose"
               : "changing the group needs a manager's key in "
                   + directory.path().resolve("manager").resolve("key.pem")
                   + "; run the command in the administrator's folder. If the key is lost, see 'lockstep restore --managers'");
@@ -319,10 +319,12 @@ public final class GroupSession implements AutoCloseable {
     UnaryOperator<ViewChange> change =
         now -> {
           try {
-            return Owner.withManagers(
-                manager.view(),
-                Weights.rebalanced(manager.view(), manager.withDeployedCode(wanted.apply(now))),
-                newcomers);
+            ViewChange managed =
+                Owner.withManagers(
+                    manager.view(),
+                    Weights.rebalanced(manager.view(), manager.withDeployedCode(wanted.apply(now))),
+                    newcomers);
+            return Organisations.follow(manager.view(), managed, publicFiles);
           } catch (IllegalArgumentException e) {
             throw new GroupException("nothing was changed: " + e.getMessage());
           }
@@ -353,12 +355,18 @@ public final class GroupSession implements AutoCloseable {
     listener.changed(this, before);
   }
 
-  private void propose(ViewChange change, Path file) {
+  private void propose(ViewChange change, Path file) throws InterruptedException {
     ViewProposal proposal =
         new ViewProposal(directory.cluster(), change, List.of(), manager.chain());
     View base = baseOf(proposal);
     try {
-      if (Files.exists(file)) {
+      if (OwnerConnection.isGroup(file)) {
+        Bytes body = new ViewChange.Request(change, List.of(), List.of()).encode();
+        listener.progress(
+            OwnerConnection.propose(
+                directory(), false, body, base.managers().needed(), timeoutSeconds));
+        return;
+      } else if (Files.exists(file)) {
         throw new IOException(file + " exists already; choose a new file for the proposal");
       }
       proposal.write(file);

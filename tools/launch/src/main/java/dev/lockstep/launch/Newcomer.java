@@ -1,8 +1,10 @@
 package dev.lockstep.launch;
 
+import dev.lockstep.config.Authorities;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Contact;
 import dev.lockstep.config.Hosts;
+import dev.lockstep.config.Organisations;
 import dev.lockstep.config.Owner;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.View;
@@ -37,6 +39,10 @@ public final class Newcomer {
           "%s names replica %d, but that id is or was another replica's; run 'lockstep replica-keygen' with a new one"
               .formatted(publicFile, id()));
     }
+    if (known == null && !Owner.keysOf(view).isEmpty()) {
+      requireOwnName(owners.get(0), publicFile);
+    }
+    group.introduce(owners.get(0));
     Bytes managerKey = owners.get(0).managerKey();
     if (managerKey != null) {
       group.nameOwner(id(), managerKey);
@@ -51,6 +57,24 @@ public final class Newcomer {
     } catch (IllegalArgumentException e) {
       throw new IOException(publicFile + ": " + e.getMessage(), e);
     }
+  }
+
+  /** Its authority would certify the clients of the organisation that it names. */
+  private void requireOwnName(Owner owner, Path publicFile) throws IOException {
+    View view = group.manager().view();
+    if (view.access().flatMap(access -> access.organisation(owner.name())).isEmpty()) {
+      return;
+    }
+    for (Path folder : Authorities.folders(group.directory().path())) {
+      if (Organisations.of(view, Authorities.certificate(folder))
+          .filter(own -> own.name().equals(owner.name()))
+          .isPresent()) {
+        return;
+      }
+    }
+    throw new IOException(
+        "%s names the organisation %s, which the group has already; only its own folder can add a replica to it"
+            .formatted(publicFile, owner.name()));
   }
 
   public int id() {
@@ -71,9 +95,9 @@ public final class Newcomer {
     group.saveReplicas();
     group.say(
         "%s the owner of replica %d copies cluster.yaml and views from %s, and starts it. Then run '%s'.",
-        group.isProposing() ? "After the submission," : "Now",
+        group.isProposing() ? "Once that is carried out," : "Now",
         id(),
-        group.isProposing() ? "the submitter's folder" : group.directory().path(),
+        group.isProposing() ? "the folder that did so" : group.directory().path(),
         next);
     return true;
   }

@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.bytes;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -152,5 +153,20 @@ public final class Decoder {
     if (remaining() > 0) {
       throw refuse(remaining() + " bytes too many");
     }
+  }
+
+  /** A length-prefixed text of at most {@code most} bytes of well-formed UTF-8. */
+  public String text(int most, String what) throws DecodeException {
+    byte[] bytes = bytes(most, what).array();
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)) {
+      throw refuse(what + " is not UTF-8");
+    }
+    return text;
+  }
+
+  /** A counted list of at most {@code most} texts, each of at most {@code bytes} bytes. */
+  public List<String> texts(int most, int bytes, String what) throws DecodeException {
+    return list(most, Integer.BYTES, what, each -> each.text(bytes, what));
   }
 }

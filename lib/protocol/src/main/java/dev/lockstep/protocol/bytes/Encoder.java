@@ -2,6 +2,7 @@ package dev.lockstep.protocol.bytes;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Writes canonical bytes: fixed field order, big-endian integers, length-prefixed byte strings
@@ -113,5 +114,17 @@ public final class Encoder {
   /** SHA-256 of what was written so far and these bytes after it. */
   Digest hashWith(byte[] more, int from, int moreLength) {
     return Digest.hash(buffer, length, more, from, moreLength);
+  }
+
+  /** A length-prefixed text in UTF-8. */
+  public Encoder text(String value) {
+    return bytes(new Bytes(value.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /** A counted list of texts. */
+  public Encoder texts(List<String> values) {
+    i32(values.size());
+    values.forEach(this::text);
+    return this;
   }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.client;
 
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.message.ClientId;
@@ -17,9 +18,26 @@ import dev.lockstep.protocol.view.View;
  *     the reads of the old one would count for those of the new one
  * @param queuedCalls calls of one session that may wait for the window, with its unordered reads
  *     under way; at least 1. One more is answered BUSY
+ * @param endorsement what its OPENs present once the group's rules take one; may be empty
  */
 public record ClientConfig(
-    ClientId client, Digest cluster, View view, Timing timing, Digest nonceSeed, int queuedCalls) {
+    ClientId client,
+    Digest cluster,
+    View view,
+    Timing timing,
+    Digest nonceSeed,
+    int queuedCalls,
+    Bytes endorsement) {
+  /** Of a client without an endorsement. */
+  public ClientConfig(
+      ClientId client,
+      Digest cluster,
+      View view,
+      Timing timing,
+      Digest nonceSeed,
+      int queuedCalls) {
+    this(client, cluster, view, timing, nonceSeed, queuedCalls, Bytes.EMPTY);
+  }
 
   /** Refuses values that make no sense, with a sentence that says which. */
   public ClientConfig {

@@ -6,6 +6,7 @@ import dev.lockstep.protocol.message.OpenSession;
 import dev.lockstep.protocol.message.OpenedResult;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.Limits;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -104,11 +105,24 @@ final class ClientSessions {
     }
   }
 
+  /** Whether the session is older than this, or than the rules that take an endorsement. */
   boolean isOlder(long handle, long micros) {
-    Session session = micros == Long.MAX_VALUE ? null : sessions.get(handle);
+    Session session = sessions.get(handle);
     return session != null
-        && Math.max(sender.now() - session.askedMicros, sender.wall() - session.askedWallMicros)
-            > micros;
+        && (lacksEndorsement(session)
+            || Math.max(sender.now() - session.askedMicros, sender.wall() - session.askedWallMicros)
+                > micros);
+  }
+
+  private boolean lacksEndorsement(Session session) {
+    return !session.isEndorsed && canEndorse();
+  }
+
+  private boolean canEndorse() {
+    int length = config.endorsement().length();
+    return length > 0
+        && GroupRule.ORGANISATIONS.holdsIn(sender.view())
+        && OpenSession.BYTES + length <= sender.view().limits().requestBytes();
   }
 
   void close(long handle) {
@@ -204,11 +218,13 @@ final class ClientSessions {
     long bound = limits.openBoundMicros();
     long most = Math.max(bound - 2 * limits.clockBoundMicros(), bound / 2);
     long lifetime = Math.min(config.timing().openDeadlineMicros(), most);
+    pending.session.isEndorsed = canEndorse();
     OpenSession open =
         new OpenSession(
             config.derived("LOCKSTEP-OPEN-NONCE", nextNonce++),
             RequestSender.sum(groupTime(), lifetime),
-            pending.session.closes);
+            pending.session.closes,
+            pending.session.isEndorsed ? config.endorsement() : Bytes.EMPTY);
     sender.launch(
         pending, new Request(Request.Kind.OPEN, config.client(), 0, 0, open.encode(), Bytes.EMPTY));
   }
@@ -288,6 +304,9 @@ final class ClientSessions {
     session.nextSequence = 1;
     session.state = Session.State.OPEN;
     actions.sessionOpened(session.handle, openedOrNull);
+    if (lacksEndorsement(session)) {
+      reopen(session.handle); // the answer has brought the newer view
+    }
     calls.sendQueued(session);
   }
 

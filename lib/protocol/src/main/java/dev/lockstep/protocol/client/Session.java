@@ -44,6 +44,9 @@ final class Session {
 
   long askedWallMicros;
 
+  /** Whether its last OPEN presented the client's endorsement. */
+  boolean isEndorsed;
+
   /** How many OPENs in a row came too late. */
   int lateOpens;
 

@@ -2,6 +2,7 @@ package dev.lockstep.protocol.crypto;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
 
 /** Checks signatures. Pure; never throws, whatever the bytes. */
 public interface Verifier {
@@ -11,4 +12,9 @@ public interface Verifier {
 
   /** Of somebody who is known by a key alone: a manager of the group. */
   boolean key(Bytes publicKey, byte[] statement, Bytes signature);
+
+  /** Whether the authority with this key has given the endorsement to this client. */
+  default boolean endorses(Bytes authorityKey, ClientId client, Endorsement endorsement) {
+    return false;
+  }
 }

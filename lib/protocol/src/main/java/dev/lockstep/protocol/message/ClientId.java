@@ -19,6 +19,13 @@ public record ClientId(long high, long low) implements Comparable<ClientId> {
     return new ClientId(digest.a(), digest.b());
   }
 
+  /** The identity under which an organisation revokes this client, and only for itself. */
+  public ClientId within(String organisation) {
+    Digest digest =
+        new Encoder().label("LOCKSTEP-REVOKED").text(organisation).i64(high).i64(low).hash();
+    return new ClientId(digest.a(), digest.b());
+  }
+
   /** As views name it. */
   public Bytes bytes() {
     return new Bytes(new Encoder(16).i64(high).i64(low).toByteArray());

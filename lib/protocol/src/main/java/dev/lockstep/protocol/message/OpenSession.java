@@ -3,6 +3,7 @@ package dev.lockstep.protocol.message;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Encoder;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * The operation of an OPEN request (RULES 9).
@@ -10,12 +11,19 @@ import java.nio.ByteBuffer;
  * @param nonce chosen by the client; the same identity and nonce always give the same session
  * @param deadlineMicros ordered time after which the OPEN has no effect any more
  * @param closes an older session of the same identity to close with it, or 0
+ * @param endorsement the bytes of an {@link Endorsement}, which the host checks; or none
  */
-public record OpenSession(long nonce, long deadlineMicros, long closes) {
+public record OpenSession(long nonce, long deadlineMicros, long closes, Bytes endorsement) {
   public static final int BYTES = 24;
 
+  /** Without an endorsement. */
+  public OpenSession(long nonce, long deadlineMicros, long closes) {
+    this(nonce, deadlineMicros, closes, Bytes.EMPTY);
+  }
+
   public Bytes encode() {
-    return new Bytes(new Encoder(BYTES).i64(nonce).i64(deadlineMicros).i64(closes).toByteArray());
+    Encoder out = new Encoder(BYTES).i64(nonce).i64(deadlineMicros).i64(closes);
+    return new Bytes(out.raw(endorsement.array()).toByteArray());
   }
 
   /** The group's time as it stands beside the refusal of an OPEN. */
@@ -25,10 +33,14 @@ public record OpenSession(long nonce, long deadlineMicros, long closes) {
 
   /** Returns null when the operation is not a well-formed OPEN. */
   public static OpenSession decodeOrNull(Bytes operation) {
-    if (operation.length() != BYTES) {
+    if (operation.length() < BYTES || operation.length() > BYTES + Endorsement.BYTES) {
       return null;
     }
     ByteBuffer in = ByteBuffer.wrap(operation.array());
-    return new OpenSession(in.getLong(), in.getLong(), in.getLong());
+    return new OpenSession(
+        in.getLong(),
+        in.getLong(),
+        in.getLong(),
+        new Bytes(Arrays.copyOfRange(operation.array(), BYTES, operation.length())));
   }
 }

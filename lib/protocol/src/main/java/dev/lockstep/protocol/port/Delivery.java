@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.port;
 
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
@@ -83,6 +84,13 @@ public record Delivery(
    * One request to execute.
    *
    * @param index its position among the references of the batch
+   * @param endorsement what the OPEN of its session has presented; not checked
    */
-  public record Command(int index, ClientId client, long session, long sequence, Request request) {}
+  public record Command(
+      int index, ClientId client, long session, long sequence, Request request, Bytes endorsement) {
+    /** Of a session without an endorsement. */
+    public Command(int index, ClientId client, long session, long sequence, Request request) {
+      this(index, client, session, sequence, request, Bytes.EMPTY);
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.rules;
 
+import dev.lockstep.protocol.view.Approval;
 import dev.lockstep.protocol.view.Extensions;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.RulesVersion;
@@ -97,8 +98,10 @@ public interface ViewChangeRule {
       return "a group that nobody may change could never be repaired";
     }
     try {
-      next(change, base, given.instance, 0);
-      return null;
+      View next = next(change, base, given.instance, 0);
+      return next.access().isEmpty() && base.access().isPresent()
+          ? "a group cannot drop its access policy"
+          : null;
     } catch (IllegalArgumentException e) {
       return e.getMessage();
     }
@@ -166,7 +169,8 @@ public interface ViewChangeRule {
             change.revoked())
         .withRulesVersion(change.upgradesRules() ? RulesVersion.SECOND : RulesVersion.FIRST)
         .raisedTo(kept(base))
-        .raisedTo(change.extensions());
+        .raisedTo(change.extensions())
+        .approved(Approval.NONE); // reserves its entry
   }
 
   /**

@@ -56,6 +56,7 @@ public record Effects(
    * @param closedLastExecuted last sequence executed in {@code closed}, or -1 without one
    * @param open the decoded operation when the verdict is OPENED, else null
    * @param result what a {@link SystemOperation} returned when the verdict is DONE, else null
+   * @param endorsement that of the session when the verdict is EXECUTE, else empty
    */
   public record Effect(
       int index,
@@ -65,7 +66,34 @@ public record Effects(
       long closed,
       long closedLastExecuted,
       OpenSession open,
-      Bytes result) {
+      Bytes result,
+      Bytes endorsement) {
+    /** Without an endorsement. */
+    public Effect(
+        int index,
+        Reference reference,
+        Verdict verdict,
+        long session,
+        long closed,
+        long closedLastExecuted,
+        OpenSession open,
+        Bytes result) {
+      this(
+          index,
+          reference,
+          verdict,
+          session,
+          closed,
+          closedLastExecuted,
+          open,
+          result,
+          Bytes.EMPTY);
+    }
+
+    static Effect execute(int index, Reference reference, Bytes endorsement) {
+      return new Effect(
+          index, reference, Verdict.EXECUTE, reference.session(), 0, -1, null, null, endorsement);
+    }
 
     static Effect of(int index, Reference reference, Verdict verdict) {
       return new Effect(index, reference, verdict, reference.session(), 0, -1, null, null);

@@ -1,10 +1,12 @@
 package dev.lockstep.protocol.state;
 
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
 import dev.lockstep.protocol.message.Reference;
 import java.util.List;
 
@@ -15,6 +17,9 @@ final class LiveSession {
 
   final long id;
   final ClientId client;
+
+  /** What its OPEN presented. */
+  final Bytes endorsement;
 
   /** Digests of the last requests, by sequence. */
   final Recent<Digest> executed;
@@ -30,7 +35,9 @@ final class LiveSession {
   /** Of everything above, or null when it must be computed again. */
   private Digest summary;
 
-  LiveSession(long id, ClientId client, long activityMicros, Recent<Digest> executed) {
+  LiveSession(
+      long id, ClientId client, Bytes endorsement, long activityMicros, Recent<Digest> executed) {
+    this.endorsement = endorsement;
     this.id = id;
     this.client = client;
     this.activityMicros = activityMicros;
@@ -65,7 +72,7 @@ final class LiveSession {
       out.i64(id).i64(client.high()).i64(client.low()).i64(activityMicros);
       out.i64(executed.first()).i64(executed.last());
       putDigests(out);
-      summary = out.hash();
+      summary = out.raw(endorsement.array()).hash();
     }
     return summary;
   }
@@ -77,9 +84,14 @@ final class LiveSession {
     putDigests(out);
   }
 
-  /** {@code i64 id, client, i64 activityMicros, i64 last, digest*}. */
-  void encodeTo(Encoder out) {
+  /**
+   * {@code i64 id, client, bytes endorsement if asked for, i64 activityMicros, i64 last, digest*}.
+   */
+  void encodeTo(Encoder out, boolean withEndorsement) {
     out.i64(id).i64(client.high()).i64(client.low());
+    if (withEndorsement) {
+      out.bytes(endorsement);
+    }
     out.i64(activityMicros).i64(executed.last());
     out.i32((int) (executed.last() - executed.first() + 1));
     putDigests(out);
@@ -94,15 +106,18 @@ final class LiveSession {
   /**
    * @param window requests of which the digests are kept
    */
-  static LiveSession decode(Decoder in, int window) throws DecodeException {
+  static LiveSession decode(Decoder in, int window, boolean withEndorsement)
+      throws DecodeException {
     long id = in.i64();
     ClientId client = new ClientId(in.i64(), in.i64());
+    Bytes endorsement =
+        withEndorsement ? in.bytes(Endorsement.BYTES, "an endorsement") : Bytes.EMPTY;
     long activity = in.i64();
     long last = in.i64();
     List<Digest> digests = in.list(window, Digest.BYTES, "digests", Decoder::digest);
     if (last < digests.size()) {
       throw in.refuse(digests.size() + " digests up to sequence " + last);
     }
-    return new LiveSession(id, client, activity, Recent.of(window, last, digests));
+    return new LiveSession(id, client, endorsement, activity, Recent.of(window, last, digests));
   }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.state;
 
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
@@ -58,6 +59,11 @@ public final class Lookahead {
       within.put(reference.session(), reference.sequence());
     }
     return after;
+  }
+
+  /** The endorsement in the session of a request of a plain batch. */
+  public Bytes endorsementOf(Request request) {
+    return sessions.endorsementOf(request.session());
   }
 
   /** Later predictions follow this plain batch. */

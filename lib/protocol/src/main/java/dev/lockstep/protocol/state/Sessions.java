@@ -13,6 +13,7 @@ import dev.lockstep.protocol.message.OpenSession;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.rules.DeliveryRule;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import java.util.ArrayList;
@@ -148,11 +149,16 @@ public final class Sessions implements ReplicatedPart {
     }
     if (body.kind() == Request.Kind.OPEN) {
       OpenSession open = OpenSession.decodeOrNull(body.operation());
-      return applyOpen(index, reference, open, ended);
+      return isUnderstood(open)
+          ? applyOpen(index, reference, open, ended)
+          : Effects.Effect.of(index, reference, Verdict.REFUSED);
     }
-    Verdict verdict = applyOrdered(reference);
-    if (verdict != Verdict.EXECUTE || body.kind() == Request.Kind.ORDERED) {
+    LiveSession own = ownSession(reference);
+    Verdict verdict = applyOrdered(own, reference);
+    if (verdict != Verdict.EXECUTE) {
       return Effects.Effect.of(index, reference, verdict);
+    } else if (body.kind() == Request.Kind.ORDERED) {
+      return Effects.Effect.execute(index, reference, own.endorsement);
     }
     if (body.kind() == Request.Kind.CLOSE) {
       sessions.remove(sessions.get(reference.session()));
@@ -164,8 +170,14 @@ public final class Sessions implements ReplicatedPart {
     return Effects.Effect.done(index, reference, result);
   }
 
-  private Verdict applyOrdered(Reference reference) {
-    LiveSession session = ownSession(reference);
+  /** Under earlier rules, an OPEN with an endorsement is malformed. */
+  private boolean isUnderstood(OpenSession open) {
+    View view = time.viewAt(lastInstance);
+    return open.endorsement().length() == 0
+        || (view != null && GroupRule.ORGANISATIONS.holdsIn(view));
+  }
+
+  private Verdict applyOrdered(LiveSession session, Reference reference) {
     if (session == null) {
       return Verdict.EXPIRED;
     }
@@ -217,7 +229,12 @@ public final class Sessions implements ReplicatedPart {
     }
     long id = SessionId.of(lastInstance, index);
     sessions.add(
-        new LiveSession(id, client, sessionTimeMicros, new Recent<>(limits.sessionWindow())));
+        new LiveSession(
+            id,
+            client,
+            open.endorsement(),
+            sessionTimeMicros,
+            new Recent<>(limits.sessionWindow())));
     opens.add(client, open.nonce(), open.deadlineMicros(), id);
     return new Effects.Effect(
         index, reference, Verdict.OPENED, id, closed, closedLastExecuted, open, null);
@@ -293,6 +310,11 @@ public final class Sessions implements ReplicatedPart {
     return known == null || !known.client.equals(client) ? -1 : known.executed.last();
   }
 
+  /** What the OPEN of a live session has presented. */
+  Bytes endorsementOf(long session) {
+    return sessions.get(session).endorsement;
+  }
+
   /** The clocks after a batch that follows these, or the delivered state; null if ahead. */
   Lookahead.Time timeAfterOrNull(Lookahead.Time beforeOrNull, long instance, long proposed) {
     Lookahead.Time before =
@@ -334,11 +356,18 @@ public final class Sessions implements ReplicatedPart {
     return in.i64();
   }
 
-  private static void checkVersion(Decoder in) throws DecodeException {
+  private static int checkVersion(Decoder in) throws DecodeException {
     int version = in.u8();
-    if (version != VERSION) {
-      throw in.refuse("unknown version of a session table: " + version + ", not " + VERSION);
+    if (version != VERSION && version != ENDORSED_VERSION) {
+      throw in.refuse(
+          "unknown version of a session table: "
+              + version
+              + ", not "
+              + VERSION
+              + " or "
+              + ENDORSED_VERSION);
     }
+    return version;
   }
 
   /** The last delivered instance, 0 before the first. */
@@ -371,6 +400,18 @@ public final class Sessions implements ReplicatedPart {
 
   private static final int VERSION = 2;
 
+  /** Each session has an endorsement after its client. Written if any is not empty. */
+  private static final int ENDORSED_VERSION = 3;
+
+  private boolean hasEndorsements() {
+    for (LiveSession session : sessions.all()) {
+      if (session.endorsement.length() > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /**
    * Equal where the state is, and the other way round.
    *
@@ -382,10 +423,12 @@ public final class Sessions implements ReplicatedPart {
    */
   @Override
   public Bytes snapshot() {
-    Encoder out = new Encoder(64 + sessions.count() * 128).u8(VERSION);
+    boolean isEndorsed = hasEndorsements();
+    Encoder out =
+        new Encoder(64 + sessions.count() * 128).u8(isEndorsed ? ENDORSED_VERSION : VERSION);
     out.i64(lastInstance).i64(time.micros()).i64(time.pace()).i64(sessionTimeMicros);
     out.i32(sessions.count());
-    sessions.all().forEach(session -> session.encodeTo(out));
+    sessions.all().forEach(session -> session.encodeTo(out, isEndorsed));
     out.i32(opens.count());
     for (Opens.Entry<Long> entry : opens.entries()) {
       out.i64(entry.key().client().high()).i64(entry.key().client().low());
@@ -419,7 +462,7 @@ public final class Sessions implements ReplicatedPart {
     sessions.clear();
     opens.clear();
     Decoder in = new Decoder(snapshot.array(), CodecLimits.DEFAULTS);
-    checkVersion(in);
+    boolean isEndorsed = checkVersion(in) == ENDORSED_VERSION;
     lastInstance = in.i64();
     time.set(lastInstance, new GroupTime.Reading(in.i64(), in.i64()));
     sessionTimeMicros = in.i64();
@@ -432,7 +475,7 @@ public final class Sessions implements ReplicatedPart {
             limits.sessions(),
             LiveSession.BYTES_LEAST,
             "sessions",
-            each -> LiveSession.decode(each, limits.sessionWindow()))) {
+            each -> LiveSession.decode(each, limits.sessionWindow(), isEndorsed))) {
       if (session.activityMicros() < before
           || session.activityMicros() > sessionTimeMicros
           || sessions.get(session.id) != null
@@ -441,6 +484,9 @@ public final class Sessions implements ReplicatedPart {
       }
       before = session.activityMicros();
       sessions.add(session);
+    }
+    if (isEndorsed != hasEndorsements()) {
+      throw in.refuse("a session table in a later version than it needs");
     }
     limitBy(rule); // the state may be from before a switch
     if (sessions.isOverfull()) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>A {@link ViewChange} has a field for them. In the bytes of a {@link View} they share the list
  * of revoked identities, because that is the only part that clients of earlier releases pass on,
  * and hash, without understanding it. Every entry is shorter than an identity, so it revokes
- * nobody. Only this class knows that encoding.
+ * nobody. Only this class and {@link Attachment} know that encoding.
  *
  * @param values of the keys that are stated
  */
@@ -148,7 +148,8 @@ public record Extensions(Map<Key, Integer> values) {
         .filter(
             each ->
                 !each.equals(SECOND_RULES)
-                    && Stream.of(Key.values()).noneMatch(key -> key.owns(each)))
+                    && Stream.of(Key.values()).noneMatch(key -> key.owns(each))
+                    && Stream.of(Attachment.values()).noneMatch(key -> key.owns(each)))
         .toList();
   }
 

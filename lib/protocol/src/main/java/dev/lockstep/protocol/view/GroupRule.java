@@ -40,7 +40,11 @@ public enum GroupRule {
   /** A switch of the service names the version of the code that migrates. */
   NAMED_MIGRATION_CODE(5),
   /** A keyed command can have a deadline. */
-  KEYED_DEADLINES(5);
+  KEYED_DEADLINES(5),
+  /** A session has its client's endorsement, and a view can have an {@link Access}. */
+  ORGANISATIONS(5),
+  /** A view says when it was decided, and who approved it. */
+  RECORDED_APPROVALS(5);
 
   private final int since;
 

@@ -9,6 +9,7 @@ import dev.lockstep.protocol.bytes.Encoder;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -186,7 +187,9 @@ public record View(
     revoked = List.copyOf(revoked);
     if (revoked.size() > REVOKED || new HashSet<>(revoked).size() != revoked.size()) {
       throw new IllegalArgumentException(
-          "at most " + REVOKED + " clients can be revoked, each once");
+          "at most "
+              + REVOKED
+              + " clients can be revoked, each once; every 55 bytes of the access policy count as one");
     }
     if (faults < 0) {
       throw new IllegalArgumentException("faults is " + faults + " but must not be negative");
@@ -314,6 +317,42 @@ public record View(
   /** How often the managers have corrected the group's time (RULES 7). */
   public int timeCorrections() {
     return GroupRule.STEADY_TIME.holdsIn(this) ? Extensions.Key.TIME.in(revoked) : 0;
+  }
+
+  /**
+   * Its organisations and access policy, decoded anew; empty until an earlier group is upgraded.
+   *
+   * @throws IllegalArgumentException if they are damaged, which no decided view is
+   */
+  public Optional<Access> access() {
+    return hasAccessPolicy()
+        ? Optional.of(Access.decode(Attachment.ACCESS.in(revoked)))
+        : Optional.empty();
+  }
+
+  /** Whether it has an {@link #access}. Cheap. */
+  public boolean hasAccessPolicy() {
+    return GroupRule.ORGANISATIONS.holdsIn(this)
+        && revoked.stream().anyMatch(Attachment.ACCESS::owns);
+  }
+
+  /** The same with these organisations and this access policy. */
+  public View withAccess(Access access) {
+    return with(managers, Attachment.ACCESS.set(revoked, access.encode()));
+  }
+
+  /** When it was decided, and by whom. */
+  public Approval approval() {
+    return GroupRule.RECORDED_APPROVALS.holdsIn(this)
+        ? Approval.decode(Attachment.APPROVAL.in(revoked))
+        : Approval.NONE;
+  }
+
+  /** The same with this approval, if its rules record one. */
+  public View approved(Approval approval) {
+    return GroupRule.RECORDED_APPROVALS.holdsIn(this)
+        ? with(managers, Attachment.APPROVAL.set(revoked, approval.encode()))
+        : this;
   }
 
   /** {@link #revoked} without the {@link Extensions}. */

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -252,6 +253,20 @@ public record ViewChange(
   private ViewChange upgraded(Extensions to) {
     return new ViewChange(
         base, members, learners, faults, limits, managers, leader, revoked, leaderOrder, true, to);
+  }
+
+  /** See {@link View#access}. */
+  public Optional<Access> access() {
+    byte[] bytes = Attachment.ACCESS.in(revoked);
+    return bytes.length == 0 || !GroupRule.ORGANISATIONS.holdsUnder(rulesVersion())
+        ? Optional.empty()
+        : Optional.of(Access.decode(bytes));
+  }
+
+  /** The same with these organisations and this access policy. It needs the newest rules. */
+  public ViewChange withAccess(Access access) {
+    List<Bytes> entries = Attachment.ACCESS.set(revoked, access.encode());
+    return with(members, learners, faults, limits, managers, leader, entries, leaderOrder);
   }
 
   /** {@link #revoked} without the {@link Extensions}. */

@@ -1,5 +1,6 @@
 package dev.lockstep.replica.assembly;
 
+import dev.lockstep.config.Grants;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.crypto.Signer;
@@ -19,6 +20,7 @@ import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
 import dev.lockstep.protocol.replica.checkpoint.HostPart;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.replica.access.GrantCache;
 import dev.lockstep.replica.checkpoints.CheckpointHost;
 import dev.lockstep.replica.clients.SignatureWorker;
 import dev.lockstep.replica.execution.ServiceExecutor;
@@ -57,6 +59,7 @@ public final class LoopPorts implements Actions {
   private final CheckpointHost checkpoints;
   private final Executor reader;
   private final ReplicaCounters counters;
+  private final GrantCache listeners = new GrantCache();
 
   /** What this turn has for the service, and for the thread that checks clients' signatures. */
   private List<ServiceWork.Work> toExecute = new ArrayList<>();
@@ -132,6 +135,9 @@ public final class LoopPorts implements Actions {
 
   @Override
   public void reply(ClientId client, Message.ToClient message) {
+    if (message instanceof Message.Push && !mayListen(client)) {
+      return;
+    }
 
     if (message instanceof LeasedReply leased
         && executor.thrown().noticeOf(client, leased.reply().requestDigest()) != null) {
@@ -148,6 +154,13 @@ public final class LoopPorts implements Actions {
             ? executor.thrown().noticeOf(client, reply.requestDigest())
             : null;
     links.reply(client, message, notice);
+  }
+
+  private boolean mayListen(ClientId client) {
+    Grants grants =
+        listeners.ofConnection(
+            client, links.claimsOf(client), protocol.view(), executor.revocations());
+    return grants == null || grants.mayListen();
   }
 
   @Override
@@ -258,7 +271,9 @@ public final class LoopPorts implements Actions {
 
   @Override
   public void read(ClientId client, Request request, int replier) {
-    toExecute.add(new ServiceWork.Query(client, request, replier));
+    toExecute.add(
+        new ServiceWork.Query(
+            client, request, replier, null, links.claimsOf(client), protocol.view()));
   }
 
   @Override

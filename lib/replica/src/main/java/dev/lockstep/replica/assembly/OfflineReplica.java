@@ -155,7 +155,7 @@ public final class OfflineReplica {
         if (stored != null) {
           stored.start(segments, failure::complete);
         }
-        executor.setGenerations(given.cluster.domains());
+        executor.setGroup(given.cluster.domains(), given.cluster.verifier(), given.service);
         executor.setListener(setup.prepareService());
         given.state.onUnverified();
 

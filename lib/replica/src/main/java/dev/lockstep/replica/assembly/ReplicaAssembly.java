@@ -129,7 +129,7 @@ public final class ReplicaAssembly {
     executor.setListener(given.prepareService());
     timer = new ServiceTimer(given.service(), this::tellDeadline);
     executor.setTimer(timer);
-    executor.setGenerations(given.domains());
+    executor.setGroup(given.domains(), given.verifier(), given.service());
     executor.setRule(given.rules().delivery());
     executor.start();
     serviceWatch.begin(environment.queue("watch"));

@@ -177,7 +177,8 @@ public final class ReplicaServer {
                 loop,
                 new RequestHandover(loop, protocol::onRequests),
                 protocol::onAsking,
-                direct::offer,
+                (connection, query) ->
+                    direct.offer(connection.client(), connection.claimsOrNull(), query),
                 intake,
                 links.routes(),
                 parts.counters(),
@@ -194,7 +195,8 @@ public final class ReplicaServer {
             given.cluster,
             given.settings,
             parts.space(),
-            network.trust(),
+            network,
+            parts.executor()::revocations,
             listener,
             status(),
             parts.reader())

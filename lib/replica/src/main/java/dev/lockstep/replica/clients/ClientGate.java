@@ -4,7 +4,6 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.network.ClientConnection;
 import dev.lockstep.network.ClientListener;
 import dev.lockstep.network.wire.DirectQuery;
-import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.replica.clients.RequestIntake.Asking;
@@ -30,7 +29,7 @@ public final class ClientGate implements ClientListener.Handler {
   private final Executor protocol;
   private final RequestHandover handover;
   private final Consumer<Asking> questions;
-  private final BiFunction<ClientId, DirectQuery, Message.Reply> queries;
+  private final BiFunction<ClientConnection, DirectQuery, Message.Reply> queries;
   private final RequestIntake intake;
   private final ClientRoutes routes;
   private final ReplicaCounters counters;
@@ -47,7 +46,7 @@ public final class ClientGate implements ClientListener.Handler {
       Executor protocol,
       RequestHandover handover,
       Consumer<Asking> questions,
-      BiFunction<ClientId, DirectQuery, Message.Reply> queries,
+      BiFunction<ClientConnection, DirectQuery, Message.Reply> queries,
       RequestIntake intake,
       ClientRoutes routes,
       ReplicaCounters counters,
@@ -115,7 +114,7 @@ public final class ClientGate implements ClientListener.Handler {
       connection.send(Codec.encode(unwanted.refusal()));
       connection.flush();
     } else if (judged instanceof RequestIntake.Direct direct) {
-      Message.Reply refusal = queries.apply(direct.client(), direct.query());
+      Message.Reply refusal = queries.apply(connection, direct.query());
       if (refusal != null) {
         connection.send(Codec.encode(refusal));
         connection.flush();

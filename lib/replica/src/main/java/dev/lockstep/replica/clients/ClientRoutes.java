@@ -5,6 +5,7 @@ import dev.lockstep.network.contact.ContactCodec;
 import dev.lockstep.network.contact.ContactFrame;
 import dev.lockstep.network.contact.ContactServer;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.replica.clients.ClientLane.Outgoing;
 import java.util.ArrayList;
@@ -118,6 +119,12 @@ public final class ClientRoutes {
       }
     }
     return null;
+  }
+
+  /** What the client's newest connection has proved, or null. */
+  public Endorsement claimsOf(ClientId client) {
+    List<Route> own = routes.get(client);
+    return own == null ? null : own.get(own.size() - 1).connection.claimsOrNull();
   }
 
   /** To every connection of the client: which of its processes asked is for them to know. */

@@ -1,7 +1,9 @@
 package dev.lockstep.replica.clients;
 
+import dev.lockstep.api.AccessControlled;
 import dev.lockstep.api.Attesting;
 import dev.lockstep.api.DirectQueries;
+import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.config.Units;
 import dev.lockstep.crypto.NoteKey;
@@ -14,6 +16,7 @@ import dev.lockstep.network.wire.StatusQuery;
 import dev.lockstep.network.wire.VersionsQuery;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Transport;
@@ -32,6 +35,7 @@ import dev.lockstep.replica.runtime.ReplicaCounters;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -110,17 +114,19 @@ public final class DirectQueryServer {
   /**
    * Takes a query. Any thread.
    *
+   * @param claims what the client's connection has proved
    * @return null, or the reply that turns the query away. The caller sends that reply, and slows
    *     the sender down
    */
-  public Message.@Nullable Reply offer(ClientId client, DirectQuery query) {
+  public Message.@Nullable Reply offer(
+      ClientId client, @Nullable Endorsement claims, DirectQuery query) {
     String refusal = refusal(query);
     if (refusal != null) {
       return query.reply(protocol.view().id(), DirectQuery.Answer.refused(refusal));
     } else if (!slots.take(client, query.query().length())) {
       return query.busy(protocol.view().id());
     }
-    protocol.post(new Call(client, query)::begin);
+    protocol.post(new Call(client, claims, query)::begin);
     return null;
   }
 
@@ -163,9 +169,11 @@ public final class DirectQueryServer {
   /** An admitted query, from the read queue to its reply. */
   public final class Call {
     private final ClientId client;
+    private final @Nullable Endorsement claims;
     private final DirectQuery query;
 
-    private Call(ClientId client, DirectQuery query) {
+    private Call(ClientId client, @Nullable Endorsement claims, DirectQuery query) {
+      this.claims = claims;
       this.client = client;
       this.query = query;
     }
@@ -194,16 +202,21 @@ public final class DirectQueryServer {
       }
       Request read =
           new Request(Request.Kind.UNORDERED, client, 0, query.id(), query.query(), Bytes.EMPTY);
-      executor.submit(List.of(new ServiceWork.Query(client, read, 0, this)));
+      executor.submit(
+          List.of(new ServiceWork.Query(client, read, 0, this, claims, protocol.view())));
     }
 
     /**
      * Asks the service, on its thread. Returns the length of the answer.
      *
+     * @param refusals says why the caller may not ask, or gives null
      * @param verified false from the start of an install, which the core learns of only at its end
      */
-    public int execute(MessageContext context, BooleanSupplier verified) {
-      DirectQuery.Answer given = verified.getAsBoolean() ? ask(context) : null;
+    public int execute(
+        MessageContext context,
+        BiFunction<byte[], AccessControlled.Kind, @Nullable String> refusals,
+        BooleanSupplier verified) {
+      DirectQuery.Answer given = verified.getAsBoolean() ? ask(context, refusals) : null;
       // The service may have lost its state in this very query.
       DirectQuery.Answer answer =
           given != null && verified.getAsBoolean() ? given : DirectQuery.Answer.later();
@@ -211,7 +224,17 @@ public final class DirectQueryServer {
       return answer.payload().length;
     }
 
-    private DirectQuery.Answer ask(MessageContext context) {
+    private DirectQuery.Answer ask(
+        MessageContext context,
+        BiFunction<byte[], AccessControlled.Kind, @Nullable String> refusals) {
+      String refusal =
+          refusals.apply(
+              query.query().array(),
+              query.attest() ? AccessControlled.Kind.ATTESTATION : AccessControlled.Kind.DIRECT);
+      if (refusal != null) {
+        return new DirectQuery.Answer(
+            DirectQuery.Status.REFUSED, ForbiddenException.reply(refusal));
+      }
       byte[] payload;
       try {
         if (query.attest()) {

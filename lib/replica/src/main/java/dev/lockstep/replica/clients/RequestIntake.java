@@ -1,5 +1,6 @@
 package dev.lockstep.replica.clients;
 
+import dev.lockstep.api.CallEnvelope;
 import dev.lockstep.api.KeyedCommand;
 import dev.lockstep.api.RequestVerifier;
 import dev.lockstep.network.contact.ContactCodec;
@@ -44,7 +45,7 @@ public final class RequestIntake {
   public record Asking(ClientId client, Message.FetchViews fetch) implements Judged {}
 
   /** A client asks this replica alone. */
-  record Direct(ClientId client, DirectQuery query) implements Judged {}
+  record Direct(DirectQuery query) implements Judged {}
 
   /** A client uses this replica as its contact, or recalls a call. */
   record ForContact(ContactFrame frame) implements Judged {}
@@ -86,7 +87,7 @@ public final class RequestIntake {
   Judged judge(ClientId client, byte[] bytes) {
     DirectQuery query = DirectQueryServer.decode(bytes);
     if (query != null) {
-      return DirectQueryServer.isPeer(client) ? bad() : new Direct(client, query);
+      return DirectQueryServer.isPeer(client) ? bad() : new Direct(query);
     }
     ContactFrame frame = ContactCodec.decode(bytes);
     if (frame != null) {
@@ -156,6 +157,12 @@ public final class RequestIntake {
    * valid.
    */
   private boolean isValid(Request request, UUID client, byte[] command) {
+    CallEnvelope envelope = CallEnvelope.of(command);
+    if (envelope != null && view.get().hasAccessPolicy()) {
+      boolean isOrdered = request.kind() == Request.Kind.ORDERED;
+      return (isOrdered && envelope.purpose() == CallEnvelope.Purpose.GOVERNANCE)
+          || requestVerifierOrNull.isValid(client, envelope.command());
+    }
     if (request.kind() != Request.Kind.ORDERED || !KeyedCommand.isOne(command)) {
       return requestVerifierOrNull.isValid(client, command);
     }

@@ -1,11 +1,15 @@
 package dev.lockstep.replica.execution;
 
+import dev.lockstep.api.AccessControlled;
 import dev.lockstep.api.BatchExecutable;
+import dev.lockstep.api.CallEnvelope;
 import dev.lockstep.api.Executable;
+import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.api.KeyedCommand;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.SingleExecutable;
+import dev.lockstep.config.Grants;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.ClientId;
@@ -14,6 +18,7 @@ import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.replica.delivery.BatchResults;
 import dev.lockstep.protocol.rules.DeliveryRule;
+import dev.lockstep.replica.access.AccessGuard;
 import dev.lockstep.replica.execution.ServiceWork.Executed;
 import dev.lockstep.replica.runtime.Latencies;
 import dev.lockstep.storage.CommandMarker;
@@ -42,6 +47,7 @@ public final class BatchExecution {
   private final BatchOutbox outbox;
   private final DeliveryRule rule;
   private final KeyTable keys;
+  private final AccessGuard guard;
   private final ThrownCommands thrown;
   private final CommandMarker marker;
   private final Latencies times;
@@ -70,6 +76,7 @@ public final class BatchExecution {
   // until the replier has had them.
   private byte[][] commands = {};
   private MessageContext[] contexts;
+  private CallEnvelope[] envelopes;
   private byte[][] replies;
 
   /** Of a service that takes all commands together; null for a command without a key. */
@@ -96,6 +103,7 @@ public final class BatchExecution {
       BatchOutbox outbox,
       DeliveryRule rule,
       KeyTable keys,
+      AccessGuard guard,
       int resultBytes,
       ServiceFailures failures,
       AtomicReference<MessageContext> running,
@@ -118,6 +126,7 @@ public final class BatchExecution {
     this.outbox = outbox;
     this.rule = rule;
     this.keys = keys;
+    this.guard = guard;
     results = new BatchResults(delivery, resultBytes);
   }
 
@@ -209,14 +218,19 @@ public final class BatchExecution {
     }
     commands = new byte[size][];
     contexts = new MessageContext[size];
+    envelopes = new CallEnvelope[size];
     int count = 0;
     for (Delivery.Command each : some) {
       UUID client = uuid(each.client());
+      Grants grants = guard.of(each);
       int position = each.index() + bundled;
       for (byte[] command : Bundle.commands(each.request())) {
+        CallEnvelope envelope = grants == null ? null : CallEnvelope.of(command);
+        Grants caller = envelope == null ? grants : grants.forUser(envelope.user());
         commands[count] = command;
+        envelopes[count] = envelope;
         contexts[count++] =
-            new MessageContext(batch, client, each.session(), each.sequence(), position++);
+            new MessageContext(batch, client, each.session(), each.sequence(), position++, caller);
       }
       bundled += each.request().commands() - 1;
     }
@@ -225,12 +239,65 @@ public final class BatchExecution {
     next = 0;
   }
 
+  /** Null if the service's result is the reply. A refused command uses up no key. */
   private KeyTable.Claim claim(int i) {
-    KeyTable.Claim claim = keys.claim(contexts[i].client(), contexts[i].session(), commands[i]);
+    byte[] sent = commands[i];
+    if (contexts[i].permissionsOrNull() instanceof Grants caller) {
+      commands[i] = envelopes[i] == null ? KeyedCommand.command(sent) : envelopes[i].command();
+      KeyTable.Claim answered = answerOfHost(i, caller);
+      return answered != null
+          ? answered
+          : keys.claim(contexts[i].client(), contexts[i].session(), sent);
+    }
+    KeyTable.Claim claim = keys.claim(contexts[i].client(), contexts[i].session(), sent);
     if (claim != null) {
-      commands[i] = KeyedCommand.command(commands[i]);
+      commands[i] = KeyedCommand.command(sent);
     }
     return claim;
+  }
+
+  /** Null for a command that the service is to execute. */
+  private KeyTable.Claim answerOfHost(int i, Grants caller) {
+    CallEnvelope.Purpose purpose =
+        envelopes[i] == null ? CallEnvelope.Purpose.CALL : envelopes[i].purpose();
+    if (purpose == CallEnvelope.Purpose.GOVERNANCE) {
+      byte[] reply = guard.govern(caller, commands[i]);
+      return new KeyTable.Claim(false, (result, hasThrown) -> reply);
+    }
+    String refusal = refusal(i, caller, AccessControlled.Kind.ORDERED);
+    if (refusal != null && purpose == CallEnvelope.Purpose.READ) {
+      refusal = refusal(i, caller, AccessControlled.Kind.UNORDERED);
+      if (refusal == null) {
+        return readInOrder(i, caller);
+      }
+    }
+    byte[] reply = refusal == null ? null : ForbiddenException.reply(refusal);
+    return reply == null ? null : new KeyTable.Claim(false, (result, hasThrown) -> reply);
+  }
+
+  private String refusal(int i, Grants caller, AccessControlled.Kind kind) {
+    return guard.refusal(caller, batch.timestampMicros(), commands[i], kind);
+  }
+
+  /** The service takes each ordered command for a write, so this caller's read stays unordered. */
+  private KeyTable.Claim readInOrder(int i, Grants caller) {
+    MessageContext read = contexts[i].sameRead(caller);
+    Throwable[] failure = {null};
+    running.setRelease(read);
+    byte[] reply = ReadExecution.read(service, commands[i], read, e -> failure[0] = e);
+    running.setRelease(null);
+    return new KeyTable.Claim(
+        false,
+        (result, hasThrown) -> {
+          hasRead = true;
+          if (failure[0] == null) {
+            return reply;
+          }
+          failures.onReadException(read, failure[0]);
+          repliesMayDiffer |= ServiceFailures.mayBeLocal(failure[0]);
+          threw.put(i - first, failure[0].getClass().getName());
+          return Bundle.LEFT_OUT;
+        });
   }
 
   private byte[] reply(int i) {
@@ -238,7 +305,9 @@ public final class BatchExecution {
     byte[] own = claim == null || claim.isFirst() ? serviceReply(i, claim != null) : null;
     boolean hasThrown = threw.containsKey(i - first);
     byte[] reply =
-        claim == null ? own : claim.reply().apply(own == null ? new byte[0] : own, hasThrown);
+        claim == null
+            ? (ReadExecution.isForged(own, contexts[i]) ? Bundle.LEFT_OUT : own)
+            : claim.reply().apply(own == null ? new byte[0] : own, hasThrown);
     return hasThrown && (own == null || own.length == 0) && thrown.leavesNoResult(contexts[i])
         ? Bundle.LEFT_OUT
         : reply;

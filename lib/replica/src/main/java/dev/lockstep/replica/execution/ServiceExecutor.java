@@ -1,5 +1,6 @@
 package dev.lockstep.replica.execution;
 
+import dev.lockstep.api.AccessControlled;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Recoverable;
@@ -7,15 +8,23 @@ import dev.lockstep.api.Replier;
 import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.api.TimedService;
 import dev.lockstep.config.Generations;
+import dev.lockstep.config.Grants;
+import dev.lockstep.crypto.ClusterVerifier;
 import dev.lockstep.protocol.bytes.DecodeException;
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.crypto.Verifier;
+import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.replica.checkpoint.HostPart;
 import dev.lockstep.protocol.rules.DeliveryRule;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.replica.access.AccessGuard;
+import dev.lockstep.replica.access.Revocations;
 import dev.lockstep.replica.checkpoints.OwnCheckpoint;
 import dev.lockstep.replica.checkpoints.StartCheckpoint;
+import dev.lockstep.replica.clients.DirectQueryServer;
 import dev.lockstep.replica.execution.ServiceWork.Batch;
 import dev.lockstep.replica.execution.ServiceWork.Begun;
 import dev.lockstep.replica.execution.ServiceWork.Executed;
@@ -44,6 +53,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
@@ -131,6 +141,7 @@ public final class ServiceExecutor {
   private final StateLoss loss;
   private DeliveryRule rule = DeliveryRule.STANDARD;
   private KeyTable keys = new KeyTable(rule);
+  private AccessGuard guard;
   public final VersionInForce inForce = new VersionInForce();
   private final MigrationUndo migrationUndo;
   private final Environment environment;
@@ -144,7 +155,7 @@ public final class ServiceExecutor {
   private EffectDigests effects;
   private ServiceVersions versions;
   private ServiceTimer timer;
-  private LongUnaryOperator numberFloors = instance -> 0;
+  private LongUnaryOperator numberFloors;
   private CommandMarker marker = CommandMarker.inMemory();
   private MessageContext.BatchContext last = new MessageContext.BatchContext(0, 0, 0, 0, 0);
 
@@ -179,6 +190,8 @@ public final class ServiceExecutor {
             && !(state instanceof TimedService)
             && service instanceof SingleExecutable single
             && single.isQuick();
+    setGroup(
+        Domains.only(Digest.ZERO), new ClusterVerifier(Digest.ZERO, Map.of(), List.of()), service);
     tentative = new TentativeBatches(state);
     loss = new StateLoss(state, results::add, this::onLost);
     migrationUndo = new MigrationUndo(state);
@@ -205,9 +218,20 @@ public final class ServiceExecutor {
     timer = own;
   }
 
-  /** Set them before the start. */
-  public void setGenerations(Domains domains) {
+  /**
+   * Set it before the start.
+   *
+   * @param verifier checks endorsements and managers' signatures
+   * @param undecorated says what its commands need
+   */
+  public void setGroup(Domains domains, Verifier verifier, Object undecorated) {
     numberFloors = instance -> Generations.numberFloor(domains, instance);
+    guard = new AccessGuard(domains, verifier, undecorated);
+  }
+
+  /** The clients that organisations have revoked. Any thread, after the start. */
+  public Revocations revocations() {
+    return guard.revocations();
   }
 
   /** Set it before the start. */
@@ -450,6 +474,7 @@ public final class ServiceExecutor {
       fix(fix.taking());
     } else if (work instanceof Verified) {
       thrown.setVerified(true);
+      guard.onVerified();
       state.onVerified();
     } else if (work instanceof Query query) {
       reads.add(query, clock.getAsLong());
@@ -526,7 +551,7 @@ public final class ServiceExecutor {
   }
 
   private void restoreHostPart(byte[] encoded) throws DecodeException {
-    keys.restore(inForce.restore(encoded));
+    keys.restore(inForce.restore(guard.restore(encoded)));
   }
 
   /** What reads are told of the last batch; who led is known again after the next one. */
@@ -538,7 +563,7 @@ public final class ServiceExecutor {
 
   private void fix(OwnCheckpoint taking) {
     try {
-      taking.setHostPart(inForce.fix(taking.instance(), keys.fix()));
+      taking.setHostPart(guard.fix(taking.instance(), inForce.fix(taking.instance(), keys.fix())));
       taking.onFixed(tentative.deliveredState());
       effects.onCheckpoint(taking);
       migrationUndo.onCheckpoint(taking);
@@ -563,6 +588,7 @@ public final class ServiceExecutor {
       effects.rollBack(rollBack.instance());
       keys.rollBack(rollBack.instance());
       inForce.rollBack(rollBack.instance());
+      guard.rollBack(rollBack.instance());
       return rollBack;
     } else if (work instanceof Begun begun) {
       return delivered(effects.end(begun.execution().finish()));
@@ -590,14 +616,30 @@ public final class ServiceExecutor {
   /** Returns the length of the answer. */
   private int serve(Query query) {
     UUID client = BatchExecution.uuid(query.client());
+    // A replica holds the whole state anyway.
+    Grants caller =
+        query.directOrNull() != null && DirectQueryServer.isPeer(query.client())
+            ? null
+            : guard.ofRead(query.client(), query.claims(), query.view());
+    Request request = query.request();
     MessageContext context =
-        new MessageContext(last, client, query.request().session(), query.request().sequence(), -1);
+        new MessageContext(last, client, request.session(), request.sequence(), -1, caller);
     marker.enter(context, 1);
     running.setRelease(context);
     if (query.directOrNull() != null) {
-      return query.directOrNull().execute(context, () -> !loss.look() && thrown.isVerified());
+      return query
+          .directOrNull()
+          .execute(
+              context,
+              (bytes, kind) -> refusal(caller, bytes, kind),
+              () -> !loss.look() && thrown.isVerified());
     }
-    ServiceResult result = readExecution.execute(query.client(), query.request(), context);
+    ServiceResult result =
+        readExecution.execute(
+            query.client(),
+            request,
+            context,
+            bytes -> refusal(caller, bytes, AccessControlled.Kind.UNORDERED));
     if (loss.look()) { // the service may have caught the error
       results.add(new ServiceWork.Throttled(query, true));
       return 0;
@@ -606,6 +648,12 @@ public final class ServiceExecutor {
     long time = context.wasTimeRead() ? last.timestampMicros() : -1;
     results.add(new Read(query.client(), query.request(), query.replier(), result, time));
     return result.bytes().length();
+  }
+
+  private String refusal(Grants callerOrNull, byte[] read, AccessControlled.Kind kind) {
+    return callerOrNull == null
+        ? null
+        : guard.refusal(callerOrNull, last.timestampMicros(), read, kind);
   }
 
   private Executed execute(Delivery delivery) {
@@ -617,6 +665,7 @@ public final class ServiceExecutor {
   private Executed delivered(Executed executed) {
     effects.deliver(thrown.isVerified());
     keys.deliver();
+    guard.deliver(executed.instance(), thrown.isVerified());
     listener.onExecuted(executed.instance(), thrown.isVerified());
     return executed;
   }
@@ -633,6 +682,7 @@ public final class ServiceExecutor {
             versions.enter(inForce, last, thrown.isVerified(), marker, migrationUndo));
 
     keys.begin(delivery);
+    guard.begin(delivery);
     BatchOutbox outbox = new BatchOutbox(resultBytes);
     timer.fire(last, setBack, outbox, marker, failures);
     return new BatchExecution(
@@ -643,6 +693,7 @@ public final class ServiceExecutor {
         outbox,
         rule,
         keys,
+        guard,
         resultBytes,
         failures,
         running,

@@ -2,10 +2,12 @@ package dev.lockstep.replica.execution;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.port.Delivery;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.checkpoints.ForeignCheckpoint;
 import dev.lockstep.replica.checkpoints.OwnCheckpoint;
 import dev.lockstep.replica.clients.DirectQueryServer;
@@ -30,11 +32,23 @@ public final class ServiceWork {
 
   public record RollBack(long instance) implements Work, Result {}
 
+  /**
+   * A read or a direct query.
+   *
+   * @param claims what the client's connection has proved
+   * @param view the one in force, whose access policy applies; null only in a test
+   */
   public record Query(
-      ClientId client, Request request, int replier, DirectQueryServer.@Nullable Call directOrNull)
+      ClientId client,
+      Request request,
+      int replier,
+      DirectQueryServer.@Nullable Call directOrNull,
+      @Nullable Endorsement claims,
+      @Nullable View view)
       implements Work {
+    /** In a group without an access policy. */
     public Query(ClientId client, Request request, int replier) {
-      this(client, request, replier, null);
+      this(client, request, replier, null, null, null);
     }
   }
 

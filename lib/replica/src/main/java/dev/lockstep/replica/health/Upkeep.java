@@ -2,16 +2,18 @@ package dev.lockstep.replica.health;
 
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaSettings;
-import dev.lockstep.crypto.ClusterTrust;
 import dev.lockstep.network.ClientListener;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ReplicaStatus;
+import dev.lockstep.replica.access.Revocations;
 import dev.lockstep.replica.log.FreeSpace;
+import dev.lockstep.replica.peers.ReplicaNetwork;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,13 +29,14 @@ public final class Upkeep {
   private final ClusterConfig cluster;
   private final ReplicaSettings settings;
   private final FreeSpace space;
-  private final ClusterTrust trust;
+  private final ReplicaNetwork network;
+  private final Supplier<Revocations> ordered;
   private final ClientListener clients;
   private final StatusReport status;
   private final Executor reader;
 
-  /** Client authorities that were revoked at the last look. */
-  private int authorities;
+  /** Those that were written to the file last. */
+  private Revocations kept = Revocations.NONE;
 
   /** How often in a row too many replicas were seen without their votes. */
   private int lost;
@@ -49,7 +52,8 @@ public final class Upkeep {
       ClusterConfig cluster,
       ReplicaSettings settings,
       FreeSpace space,
-      ClusterTrust trust,
+      ReplicaNetwork network,
+      Supplier<Revocations> ordered,
       ClientListener clients,
       StatusReport status,
       Executor reader) {
@@ -57,7 +61,8 @@ public final class Upkeep {
     this.cluster = cluster;
     this.settings = settings;
     this.space = space;
-    this.trust = trust;
+    this.network = network;
+    this.ordered = ordered;
     this.clients = clients;
     this.status = status;
     this.reader = reader;
@@ -79,7 +84,7 @@ public final class Upkeep {
     endRevoked();
   }
 
-  /** The file may say that somebody is revoked, and so may the view. */
+  /** The file may say that somebody is revoked, and so may the view or an organisation. */
   private void endRevoked() {
     try {
       if (settings.revoked().refresh()) {
@@ -91,13 +96,23 @@ public final class Upkeep {
           self,
           e.getMessage());
     }
-    int revoked = trust.revokedAuthorities();
-    if (revoked == authorities) {
-      clients.endRevoked();
-    } else {
-      // Only its clients' certificates say whose they are: everybody must show his again.
-      authorities = revoked;
-      clients.endAll();
+    Revocations now = ordered.get();
+    network.refuse(now);
+    clients.endRevoked();
+    if (!now.equals(kept)) {
+      kept = now;
+      keep(now);
+    }
+  }
+
+  private void keep(Revocations revoked) {
+    try {
+      settings.revoked().keep(revoked.describe());
+    } catch (IOException e) {
+      LOG.warn(
+          "replica {}: revoked-clients is not updated, and a restore here would miss revocations: {}",
+          self,
+          e.toString());
     }
   }
 

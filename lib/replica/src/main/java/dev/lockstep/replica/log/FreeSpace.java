@@ -1,7 +1,7 @@
 package dev.lockstep.replica.log;
 
+import dev.lockstep.api.CallEnvelope;
 import dev.lockstep.api.DiskReserve;
-import dev.lockstep.api.KeyedCommand;
 import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.FullDisk;
 import dev.lockstep.protocol.message.Message;
@@ -30,6 +30,9 @@ public final class FreeSpace {
 
   /** What even deletions leave free, for the checkpoints that give the space back. */
   public static final long FLOOR_BYTES = 128L << 20;
+
+  /** Enough for a revocation or an approval. */
+  private static final int GOVERNANCE_BYTES = 128;
 
   private static final Logger LOG = LoggerFactory.getLogger(FreeSpace.class);
 
@@ -74,11 +77,18 @@ public final class FreeSpace {
   private boolean mayUseReserve(Request request) {
     try {
       return Arrays.stream(Bundle.commands(request))
-          .map(KeyedCommand::command)
-          .allMatch(reserve::mayUseReserve);
+          .allMatch(each -> isGovernance(each) || reserve.mayUseReserve(CallEnvelope.strip(each)));
     } catch (RuntimeException | StackOverflowError ofTheService) {
       return false;
     }
+  }
+
+  /** A client that has filled the disk must not be safe from revocation. */
+  private static boolean isGovernance(byte[] command) {
+    CallEnvelope envelope = CallEnvelope.of(command);
+    return envelope != null
+        && envelope.purpose() == CallEnvelope.Purpose.GOVERNANCE
+        && envelope.command().length <= GOVERNANCE_BYTES;
   }
 
   /** Whether the replica itself can write this much more. */

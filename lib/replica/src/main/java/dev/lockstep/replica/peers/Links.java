@@ -1,6 +1,7 @@
 package dev.lockstep.replica.peers;
 
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.View;
@@ -24,6 +25,11 @@ public interface Links {
   void reply(ClientId client, Message.ToClient message, byte @Nullable [] notice);
 
   void replyToAll(Message.ToClient message);
+
+  /** What its authority says of a connected client, as far as the connection proves it. */
+  default @Nullable Endorsement claimsOf(ClientId client) {
+    return null;
+  }
 
   /** The end of a turn: what was sent in it leaves. */
   void flush();

@@ -14,6 +14,7 @@ import dev.lockstep.network.contact.PassKey;
 import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
+import dev.lockstep.protocol.message.Endorsement;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.View;
@@ -184,6 +185,11 @@ public final class NetworkLinks implements Links {
     } else if (!server.onReply(client, message, notice != null)) {
       routes.reply(client, message, notice);
     }
+  }
+
+  @Override
+  public @Nullable Endorsement claimsOf(ClientId client) {
+    return routes.claimsOf(client);
   }
 
   @Override

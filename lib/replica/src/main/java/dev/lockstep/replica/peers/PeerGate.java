@@ -84,7 +84,7 @@ final class PeerGate implements LinkHandler {
   private void onQuery(int peer, DirectQuery query) {
     flooding.onMessage(peer);
     ClientId asker = new ClientId(0, peer);
-    Message.Reply refusal = direct.offer(asker, query);
+    Message.Reply refusal = direct.offer(asker, null, query);
     if (refusal != null) {
       links.reply(asker, refusal, null);
       flooding.onRefused(peer);

@@ -2,7 +2,6 @@ package dev.lockstep.replica.peers;
 
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaSettings;
-import dev.lockstep.config.RevokedClients;
 import dev.lockstep.crypto.ClusterTrust;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.network.ClientListener;
@@ -14,12 +13,15 @@ import dev.lockstep.network.TlsIdentity;
 import dev.lockstep.network.Trust;
 import dev.lockstep.network.wire.GroupId;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
+import dev.lockstep.replica.access.Revocations;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 
 /** Makes the connections of one replica, as the configurations want them. */
 public final class ReplicaNetwork {
@@ -38,6 +40,7 @@ public final class ReplicaNetwork {
   private final TlsIdentity identityOrNull;
   private final ClusterTrust known;
   private final Trust trust;
+  private volatile Revocations ordered = Revocations.NONE;
 
   /**
    * @param strangers on which connections are accepted and authenticated
@@ -61,7 +64,7 @@ public final class ReplicaNetwork {
             ? new TlsIdentity(credentials.tlsKey(), List.of(credentials.tlsCertificate()))
             : null;
     known = cluster.trust();
-    trust = trust(known, settings.revoked());
+    trust = trust(known, id -> settings.revoked().contains(id) || ordered.contains(id));
   }
 
   /** Whose TLS key is whose; to be told of those who join. */
@@ -69,7 +72,13 @@ public final class ReplicaNetwork {
     return known;
   }
 
-  private static Trust trust(ClusterTrust of, RevokedClients revoked) {
+  /** The clients that organisations have revoked may not connect. Any thread. */
+  public void refuse(Revocations revoked) {
+    ordered = revoked;
+  }
+
+  /** Admits whom {@code of} admits, unless the predicate says that an identity is revoked. */
+  public static Trust trust(ClusterTrust of, Predicate<ClientId> revoked) {
     return new Trust() {
       @Override
       public int replicaOf(byte[] subjectPublicKeyInfo) {
@@ -87,8 +96,13 @@ public final class ReplicaNetwork {
       }
 
       @Override
-      public boolean isRevoked(ClientId client) {
-        return revoked.contains(client) || of.isRevoked(client);
+      public Endorsement claimsOf(X509Certificate client) {
+        return of.claimsOrNull(client);
+      }
+
+      @Override
+      public boolean isRevoked(ClientId client, Endorsement claims) {
+        return of.isRevoked(client, claims, revoked);
       }
     };
   }

@@ -1,14 +1,17 @@
 package dev.lockstep.services.command;
 
+import dev.lockstep.api.AccessControlled;
 import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Need;
 import dev.lockstep.api.Service;
+import java.util.List;
 
 /**
  * The frame of a service whose commands are encoded as this package says: whatever the bytes of a
  * command are, it answers a reply and does not throw.
  */
-public abstract class CommandService implements Service, DiskReserve {
+public abstract class CommandService implements Service, DiskReserve, AccessControlled {
   /** The most bytes that a service puts into a reply. */
   public static final int REPLY_BYTES_MAX = 1 << 20;
 
@@ -57,6 +60,29 @@ public abstract class CommandService implements Service, DiskReserve {
       return in.u8() == format && mayUseReserve(in.u8(), in);
     } catch (RefusedException malformed) {
       return false;
+    }
+  }
+
+  /**
+   * What the caller of an operation must have; by default {@code write} on all keys if it is
+   * ordered, and else {@code read}. The rules of {@link AccessControlled#needs} apply.
+   *
+   * @param fields what follows the operation byte
+   * @throws RefusedException if they are malformed, so that the execution changes nothing either
+   */
+  protected List<Need> needs(int operation, ByteReader fields, Kind kind) throws RefusedException {
+    return kind.defaultNeeds();
+  }
+
+  @Override
+  public List<Need> needs(byte[] command, Kind kind) {
+    try {
+      ByteReader in = new ByteReader(command);
+      return (kind == Kind.ORDERED || kind == Kind.UNORDERED) && in.u8() == format
+          ? needs(in.u8(), in, kind)
+          : kind.defaultNeeds();
+    } catch (RefusedException malformed) {
+      return kind.defaultNeeds();
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.lockstep.services.counter;
 
+import dev.lockstep.api.Need;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
@@ -9,6 +10,7 @@ import dev.lockstep.services.command.SnapshotInput;
 import dev.lockstep.services.command.SnapshotOutput;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 
 /** One number that can be added to; starts at 0. Called by {@link Counter}. */
 public final class CounterService extends CommandService {
@@ -43,6 +45,11 @@ public final class CounterService extends CommandService {
   @Override
   protected boolean mayUseReserve(int operation, ByteReader fields) {
     return operation == CounterOperation.GET.ordinal();
+  }
+
+  @Override
+  protected List<Need> needs(int operation, ByteReader fields, Kind kind) {
+    return List.of(Need.all(operation == CounterOperation.GET.ordinal() ? Need.READ : Need.WRITE));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.lockstep.services.kv;
 
 import dev.lockstep.api.DiscardedNumbers;
+import dev.lockstep.api.Need;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.ByteReader;
@@ -110,6 +111,25 @@ public final class KeyValueService extends QuotaService {
       case GET, DELETE, RANGE, COUNT -> true;
       case PUT -> false;
       case COMPARE_AND_SET -> isCompareAndDelete(fields);
+    };
+  }
+
+  @Override
+  protected List<Need> needs(int operation, ByteReader fields, Kind kind) throws RefusedException {
+    if (operation >= OPERATIONS.length) {
+      return kind.defaultNeeds();
+    }
+    return switch (OPERATIONS[operation]) {
+      case GET -> List.of(Need.key(Need.READ, fields.bytes(KEY_BYTES_MAX)));
+      case PUT, DELETE -> List.of(Need.key(Need.WRITE, fields.bytes(KEY_BYTES_MAX)));
+      case COMPARE_AND_SET -> {
+        byte[] key = fields.bytes(KEY_BYTES_MAX);
+        yield List.of(Need.key(Need.WRITE, key), Need.key(Need.READ, key));
+      }
+      case RANGE, COUNT -> {
+        byte[] from = bound(fields);
+        yield List.of(Need.range(Need.READ, from == null ? new byte[0] : from, bound(fields)));
+      }
     };
   }
 

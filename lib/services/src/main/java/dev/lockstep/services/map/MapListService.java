@@ -1,5 +1,6 @@
 package dev.lockstep.services.map;
 
+import dev.lockstep.api.Need;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
@@ -12,6 +13,8 @@ import dev.lockstep.services.tree.CowTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Tables by name, in the order of their names' UTF-8 bytes; a table is a list of texts. Called by
@@ -41,6 +44,27 @@ public final class MapListService extends QuotaService {
 
   public MapListService() {
     super(FORMAT, NAME);
+  }
+
+  /** A table's name is its key. An operation that returns what it replaces reads too. */
+  @Override
+  protected List<Need> needs(int operation, ByteReader fields, Kind kind) throws RefusedException {
+    if (operation >= OPERATIONS.length) {
+      return kind.defaultNeeds();
+    }
+    return switch (OPERATIONS[operation]) {
+      case SIZE, NAMES -> List.of(Need.all(Need.READ));
+      case CLEAR -> List.of(Need.all(Need.WRITE));
+      case CONTAINS, GET, SIZE_OF, GET_ENTRY, ENTRIES -> onTable(fields, Need.READ);
+      case SET, DELETE, PUT_ENTRY -> onTable(fields, Need.WRITE);
+      case PUT, PUT_IF_ABSENT, REMOVE, SET_ENTRY, REMOVE_ENTRY ->
+          onTable(fields, Need.WRITE, Need.READ);
+    };
+  }
+
+  private static List<Need> onTable(ByteReader fields, String... rights) throws RefusedException {
+    byte[] name = fields.bytes(Integer.MAX_VALUE);
+    return Stream.of(rights).map(right -> Need.key(right, name)).toList();
   }
 
   @Override

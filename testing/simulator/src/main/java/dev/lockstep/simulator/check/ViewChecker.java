@@ -8,6 +8,7 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.message.TuningRequest;
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.protocol.view.Approval;
 import dev.lockstep.protocol.view.LeasePolicy;
 import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.Signed;
@@ -137,6 +138,7 @@ public final class ViewChecker implements Observer {
             && change.limits().equals(view.limits())
             && change.managers().equals(view.managers())
             && change.revokedIdentities().equals(view.revokedIdentities())
+            && change.access().equals(view.access())
             && LeasePolicy.of(change) == LeasePolicy.of(ViewChange.of(view))
             && rules == view.rulesVersion()
             && Math.max(change.serviceVersion(), base.serviceVersion()) == view.serviceVersion()
@@ -194,7 +196,8 @@ public final class ViewChecker implements Observer {
             .equals(base.everybody().map(each -> each.withWeight(1)).toList())
         && view.faults() == base.faults()
         && view.managers().equals(base.managers())
-        && view.revoked().equals(base.revoked())
+        && Set.copyOf(view.approved(Approval.NONE).revoked())
+            .equals(Set.copyOf(base.approved(Approval.NONE).revoked()))
         && view.limits()
             .equals(
                 base.limits().with(policy.tunedUntil(view.limits().policy().tunedUntilMicros())));

@@ -9,12 +9,14 @@ import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.config.ReservedParameters;
+import dev.lockstep.crypto.ClientAuthority;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.launch.JavaCommand;
 import dev.lockstep.launch.ProgressWatch;
 import dev.lockstep.network.Transports;
 import dev.lockstep.protocol.replica.ReplicaConfig;
+import dev.lockstep.protocol.view.Access;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.ReplicaLog;
@@ -441,7 +443,8 @@ public final class ProcessCluster implements AutoCloseable {
 
   /** Credentials of a client that this cluster lets in. */
   public ClientCredentials newCredentials() {
-    return keys.authority().issue(config().clusterDigest(), "client");
+    return keys.authority()
+        .issue(config().clusterDigest(), "client", ClientAuthority.LONG, List.of(Access.ADMIN));
   }
 
   /** The secrets of a replica, for tests that speak in its name. */

@@ -52,6 +52,7 @@ final class RestorePlan {
   private final RestoreOptions options;
   private final ProvenViews known;
   private final RestoredGroup group;
+  private final LaterRevocations revocations;
   private final CarriedValues carried;
   private final UnfinishedRestore unfinished;
 
@@ -119,7 +120,11 @@ final class RestorePlan {
                   + " them from 'joined'",
               target.clusterFile(), unknownReplicas(), target.path()));
     }
-    group = new RestoredGroup(target, known, options);
+    revocations =
+        joins || resumes
+            ? new LaterRevocations(List.of(), 0)
+            : LaterRevocations.find(target, backup, known.newest());
+    group = new RestoredGroup(target, known, options, revocations.carried());
     checkStore();
     int most = group.group().limits().batchRequests();
     if (carried.values().stream().anyMatch(each -> each.batch().references().size() > most)) {
@@ -259,6 +264,11 @@ final class RestorePlan {
               + " --needed "
               + newest.managers().needed());
     }
+    if (newest.hasAccessPolicy() && !newest.access().equals(next.access())) {
+      throw new IOException(
+          "the restore would undo the access policy that %s records. Use the cluster.yaml that belongs to that file, or move it away"
+              .formatted(target.path().resolve("views")));
+    }
     if (!remedies.isEmpty()) {
       throw new IOException(
           "the restore would undo revocations, rules or managers that %s records. Begin it again with these options, or move that file away: %s"
@@ -269,6 +279,11 @@ final class RestorePlan {
   private Domains.Restored last() {
     List<Domains.Restored> restored = target.cluster().restored();
     return restored.get(restored.size() - 1);
+  }
+
+  /** How many revocations of {@code revoked-clients} the restored view has no room for. */
+  int revocationsLeft() {
+    return revocations.left();
   }
 
   /** Whether this finishes what the same command began. */
@@ -324,6 +339,7 @@ final class RestorePlan {
       // After a switch, only the restore's own view tells replicas under which rules it happened.
       boolean same =
           !options.changeAnything()
+              && revocations.carried().isEmpty()
               && !group.raisesServiceVersion()
               && today().equals(backup.views().newest())
               && today().firstInstance() <= backup.instance() + 1

@@ -152,8 +152,13 @@ final class RestoreProcedure {
     }
     out.printf(
         "The restore cannot know what was decided after that. The newest view known here is %d:"
-            + " any later change of members, managers or revocations is undone.%n",
+            + " any later change of members, managers, access rules or revocations is undone.%n",
         today.id());
+    if (plan.revocationsLeft() > 0) {
+      out.printf(
+          "WARNING: the view has no room for %d of the clients in revoked-clients. Keep that file beside each replica, so that they cannot connect, and revoke them again.%n",
+          plan.revocationsLeft());
+    }
     if (begins && !plan.unknownReplicas().isEmpty()) {
       out.printf(
           "Replicas %s of cluster.yaml are in no view that is known here, and are left out. If they"

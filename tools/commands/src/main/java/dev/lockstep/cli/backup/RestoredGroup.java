@@ -8,11 +8,16 @@ import dev.lockstep.config.Contact;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.Hosts;
 import dev.lockstep.config.ManagerFiles;
+import dev.lockstep.config.Organisations;
 import dev.lockstep.config.Owner;
 import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.ledger.ProvenViews;
+import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.view.Access;
+import dev.lockstep.protocol.view.Approval;
 import dev.lockstep.protocol.view.Extensions;
+import dev.lockstep.protocol.view.Organisation;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
@@ -26,6 +31,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** The group in which a restore continues: the newest known view, as the options change it. */
@@ -49,7 +55,8 @@ final class RestoredGroup {
   private ClusterConfig cluster;
 
   /** Checks the options, and changes nothing. */
-  RestoredGroup(ClusterDirectory target, ProvenViews known, RestoreOptions options)
+  RestoredGroup(
+      ClusterDirectory target, ProvenViews known, RestoreOptions options, List<ClientId> revoked)
       throws IOException {
     this.options = options;
     today = known.newest();
@@ -65,6 +72,9 @@ final class RestoredGroup {
     leastServiceVersion = Applications.extensionOf(target).serviceVersionAfterRestore();
     for (String client : options.revoked) {
       group = group.withRevoked(target.clientId(client).bytes());
+    }
+    for (ClientId client : revoked) {
+      group = group.withRevoked(client.bytes());
     }
     if (!options.managers.isEmpty()) {
       ManagerFiles.requireNoneReplaced(options.managers, today);
@@ -205,11 +215,30 @@ final class RestoredGroup {
       replace(old, target.cluster().member(id));
     }
     group = options.managers.isEmpty() ? Owner.withManagers(today, group, ownerKeys) : group;
+    Map<Integer, Owner> newcomers = new HashMap<>();
+    successors.values().forEach(each -> newcomers.put(each.replica().id(), each));
+    try {
+      group = Organisations.follow(today, group, newcomers);
+    } catch (IllegalArgumentException e) {
+      throw new IOException("the successors do not fit the organisations: " + e.getMessage(), e);
+    }
     return target.cluster();
   }
 
   private void replace(int old, ClusterConfig.Member successor) {
     View.Member made = Contact.toView(successor).withWeight(today.anyOrNull(old).weight());
+    // A successor stays in the organisation, unless its public file names another one.
+    Owner named = successors.get(old);
+    Optional<Access> access = group.access();
+    Optional<Organisation> owner = access.flatMap(each -> each.ownerOf(old));
+    if (owner.isPresent()
+        && (named == null || named.name().equals(Owner.defaultName(successor.id())))) {
+      Organisation own =
+          named == null || named.authority() == null || Owner.keysOf(today).isEmpty()
+              ? owner.get()
+              : Organisations.with(owner.get(), named.authority());
+      group = group.withAccess(Organisations.give(access.get(), own, successor.id()));
+    }
     group =
         today.contains(old)
             ? group.without(old).withMember(made)
@@ -237,6 +266,7 @@ final class RestoredGroup {
             group.managers(),
             group.revoked())
         .withRulesVersion(group.rulesVersion())
+        .approved(Approval.NONE)
         .raisedTo(
             Extensions.ofService(
                 Math.max(

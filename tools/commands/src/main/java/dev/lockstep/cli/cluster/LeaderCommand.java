@@ -11,6 +11,7 @@ import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.GroupSession;
+import dev.lockstep.launch.OwnerConnection;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -77,8 +78,9 @@ public final class LeaderCommand implements Runnable {
       @Option(
               names = "--propose",
               paramLabel = "FILE",
-              description =
-                  "Only write the change to this file, for 'view approve' and 'view submit'.")
+              arity = "0..1",
+              fallbackValue = "",
+              description = OwnerConnection.PROPOSE_HELP)
           Path proposal,
       @Option(names = "--json", description = "Print one JSON object.") boolean json)
       throws IOException, InterruptedException {

@@ -6,15 +6,17 @@ import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.config.Clients;
 import dev.lockstep.config.ClusterDirectory;
-import dev.lockstep.crypto.ClientAuthority;
+import dev.lockstep.config.Organisations;
 import dev.lockstep.crypto.ClientCertificate;
 import dev.lockstep.protocol.message.ClientId;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -33,7 +35,7 @@ import picocli.CommandLine.Spec;
       "Create a client's key and certificate in DIR/client-NAME.",
       "Needs the key of the client authority, which 'lockstep init' put into"
           + " DIR/authority. The replicas need no change. With --csr the client"
-          + " generates its own key."
+          + " generates its own key. A client without a role may only ask for the status."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -45,6 +47,20 @@ public final class ClientCertCommand implements Callable<Integer> {
 
   @Parameters(index = "1", paramLabel = "NAME", description = "A name for the client.")
   private String name;
+
+  @Option(
+      names = "--role",
+      paramLabel = "ROLE",
+      split = ",",
+      description =
+          "admin, writer, reader, monitor, owner, or a role of your own. May be repeated (default: none; for --renew, those that it has).")
+  private List<String> roles;
+
+  @Option(
+      names = "--organisation",
+      paramLabel = "NAME",
+      description = "Whose client it is, if DIR has the authorities of several.")
+  private String organisation;
 
   @Option(
       names = "--csr",
@@ -84,18 +100,25 @@ public final class ClientCertCommand implements Callable<Integer> {
           spec.commandLine(), "--days is " + days + " but must be 1 to " + MOST_DAYS);
     }
     ClusterDirectory cluster = folder.open();
-    Duration life = days == null ? ClientAuthority.LONG : Duration.ofDays(days);
-    ClientCertificate issued;
+    Clients.Order order =
+        new Clients.Order(name, days == null ? null : Duration.ofDays(days), roles, organisation);
     if (renew && request != null) {
       throw new ParameterException(
           spec.commandLine(),
           "--renew keeps the client's key, so it cannot be combined with --csr");
-    } else if (renew) {
-      issued = Clients.renew(cluster, name, days == null ? null : life);
-    } else if (request == null) {
-      issued = cluster.issueClient(name, life).credentials().certified();
-    } else {
-      issued = cluster.certifyClient(name, life, request);
+    }
+    Path existing = Clients.folder(cluster, name);
+    List<String> before =
+        renew && Files.isDirectory(existing) ? ClientCertificate.load(existing).roles() : List.of();
+    ClientCertificate issued =
+        renew ? Clients.renew(cluster, order) : Clients.enrol(cluster, order, request);
+    if (!issued.roles().containsAll(before)) {
+      spec.commandLine()
+          .getErr()
+          .printf(
+              "WARNING: its earlier certificate keeps the roles %s until it expires. To end that, revoke the client and make a new one.%n",
+              String.join(", ", before))
+          .flush();
     }
     ClientId id = issued.id();
     UUID uuid = new UUID(id.high(), id.low());
@@ -108,6 +131,7 @@ public final class ClientCertCommand implements Callable<Integer> {
       summary.put("id", id.toString());
       summary.put("uuid", uuid.toString());
       summary.put("directory", made.toString());
+      summary.put("roles", issued.roles());
       summary.put("expires", end.toString());
       Json.print(out, summary);
     } else {
@@ -115,6 +139,12 @@ public final class ClientCertCommand implements Callable<Integer> {
           "Client %s (%s) is in %s/%s.%n",
           name, id, made, request == null ? "" : "; its owner must add key.pem");
       out.printf("A service's MessageContext names it %s.%n", uuid);
+      if (!issued.roles().isEmpty()) {
+        out.printf("Its roles: %s.%n", String.join(", ", issued.roles()));
+      } else if (Organisations.areIn(cluster.view())) {
+        out.println(
+            "It has no role, and so only the rights that access rules give to it or to everybody.");
+      }
       out.printf("Its certificate expires at %s.%n", end);
       out.flush();
     }

@@ -1,13 +1,26 @@
 package dev.lockstep.cli.keys;
 
+import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.ClusterArgument;
+import dev.lockstep.cli.options.Quantities;
+import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.config.Clients;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.Organisations;
+import dev.lockstep.crypto.ClientCertificate;
+import dev.lockstep.launch.OwnerConnection;
+import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.view.Organisation;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -15,9 +28,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "client-revoke",
     description = {
-      "Revoke a client, so that replicas refuse its connections.",
-      "Adds a line to DIR/revoked-clients. Replicas read that file every 5 s, so"
-          + " no restart is needed. Each machine needs a copy beside its cluster.yaml."
+      "Revoke a client of your organisation at all replicas.",
+      "Needs the key of its authority, or a first client with the role owner, and no manager. In a"
+          + " group without organisations it only adds a line to DIR/revoked-clients, of which each"
+          + " replica's machine needs a copy."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -33,18 +47,64 @@ public final class ClientRevokeCommand implements Callable<Integer> {
               + " it printed, like c12ab-34cd.")
   private String client;
 
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
+      defaultValue = "60",
+      description = "How long to wait for the group (default: ${DEFAULT-VALUE}).")
+  private int timeout;
+
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
   ClientRevokeCommand() {}
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
+    Quantities.callTimeout(timeout);
+    ClusterDirectory directory = folder.open();
     PrintWriter out = spec.commandLine().getOut();
-    out.printf(
-        "Client %s is revoked in %s: copy this file to the machines of all replicas.%n",
-        client, folder.open().revokeClient(client));
+    if (Organisations.areIn(directory.view())) {
+      out.printf("Client %s of %s is revoked at all replicas.%n", client, revokeInGroup(directory));
+    } else {
+      out.printf(
+          "Client %s is revoked in %s: copy this file to the machines of all replicas.%n",
+          client, directory.revokeClient(client));
+    }
     out.flush();
     return 0;
+  }
+
+  /** Returns the name of the organisation. */
+  private String revokeInGroup(ClusterDirectory directory)
+      throws IOException, InterruptedException {
+    ClientId id = directory.clientId(client);
+    ClientDirectory owner = Clients.asOwner(directory);
+    String organisation =
+        Clients.organisationOf(directory, owner.credentials().certified())
+            .map(Organisation::name)
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "the authority in "
+                            + directory.path()
+                            + " belongs to no organisation of the group"));
+    Path named = Clients.folder(directory, client);
+    if (Files.isDirectory(named)
+        && Clients.organisationOf(directory, ClientCertificate.load(named))
+            .filter(its -> !its.name().equals(organisation))
+            .isPresent()) {
+      throw new CommandFailure(
+          client
+              + " is no client of "
+              + organisation
+              + "; its own organisation revokes it, or the managers do with 'lockstep view revoke'");
+    }
+    try (OwnerConnection group = new OwnerConnection(owner, timeout)) {
+      group.governance().revoke(id);
+    }
+    directory.noteRevoked(id, organisation);
+    return organisation;
   }
 }

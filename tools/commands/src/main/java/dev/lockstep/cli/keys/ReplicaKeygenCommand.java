@@ -7,6 +7,7 @@ import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.Owner;
 import dev.lockstep.config.ReleaseMark;
+import dev.lockstep.protocol.view.Names;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
@@ -29,7 +30,7 @@ import picocli.CommandLine.Spec;
       "Create one replica for a future cluster, with keys that never leave this machine.",
       "The replica is written to DIR/replica-ID. Send its public.yaml to the"
           + " person who runs 'lockstep init --join', and put the resulting"
-          + " cluster.yaml into DIR. The owner's manager key is written to DIR/manager-ID."
+          + " cluster.yaml into DIR. The owner's manager key and client authority are written to DIR/manager-ID."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -72,6 +73,12 @@ public final class ReplicaKeygenCommand implements Callable<Integer> {
       description = "Make no manager key, for a group that its owners do not manage.")
   private boolean withoutManagerKey;
 
+  @Option(
+      names = "--organisation",
+      paramLabel = "NAME",
+      description = "The owner's name in a group that its owners manage (default: owner-ID).")
+  private String organisation;
+
   @Mixin private RulesOption rules;
 
   @Spec private CommandSpec spec;
@@ -89,9 +96,15 @@ public final class ReplicaKeygenCommand implements Callable<Integer> {
     if (!withoutManagerKey && Files.exists(managerFolder)) {
       throw new IOException(managerFolder + " exists already, and keys are never overwritten");
     }
+    if (organisation != null && withoutManagerKey) {
+      throw new ParameterException(
+          spec.commandLine(), "--organisation cannot be combined with --no-manager-key");
+    }
     rules.check();
     Path made;
+    String name = organisation == null ? Owner.defaultName(id) : organisation;
     try {
+      Names.checked(name, "an organisation");
       made =
           ClusterDirectory.generateReplica(
               directory, id, host, basePort, durability, ReplicaLog::create);
@@ -99,7 +112,7 @@ public final class ReplicaKeygenCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
     if (!withoutManagerKey) {
-      Owner.generateKey(directory, id, made);
+      Owner.generateKeys(directory, id, name, made);
     }
     ReleaseMark.addTo(made.getParent(), RulesVersion.NEWEST);
     PrintWriter out = spec.commandLine().getOut();
@@ -109,7 +122,7 @@ public final class ReplicaKeygenCommand implements Callable<Integer> {
         id, made.getParent(), made, directory);
     if (!withoutManagerKey) {
       out.printf(
-          "Your manager key is in %s/. It counts in a group made with '--managers members'.%n",
+          "Your manager key and client authority are in %s/. They count in a group made with '--managers members'.%n",
           managerFolder);
     }
     out.flush();

@@ -3,6 +3,7 @@ package dev.lockstep.cli.managers;
 import dev.lockstep.cli.ClientFolders;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.ManagerCommand;
+import dev.lockstep.cli.health.GroupFolder;
 import dev.lockstep.client.GroupManager;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterConfig;
@@ -12,6 +13,7 @@ import dev.lockstep.config.ManagerApprovals;
 import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.GroupSession;
+import dev.lockstep.launch.OwnerConnection;
 import dev.lockstep.protocol.bytes.Bytes;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -28,10 +30,14 @@ public final class ApprovalOptions {
   public static final String FOUNDERS_HINT =
       "; 'lockstep upgrade DIR' gives this right to the current managers";
 
+  private static final int PROPOSAL_SECONDS = 60;
+
   @Option(
       names = "--propose",
       paramLabel = "FILE",
-      description = "Only write the change to this file, for 'view approve' and 'view submit'.")
+      arity = "0..1",
+      fallbackValue = "",
+      description = OwnerConnection.PROPOSE_HELP)
   private @Nullable Path proposal;
 
   /** Made by picocli. */
@@ -55,7 +61,10 @@ public final class ApprovalOptions {
               ? GroupSession.NO_MANAGERS
               : "the group was founded without managers" + FOUNDERS_HINT);
     }
-    if (proposal != null) {
+    if (proposal != null && OwnerConnection.isGroup(proposal)) {
+      out.printf("%s%n", propose(folder, command, needed)).flush();
+      return false;
+    } else if (proposal != null) {
       if (Files.exists(proposal)) {
         throw new IOException(proposal + " exists already; choose a new file for the proposal");
       }
@@ -85,10 +94,25 @@ public final class ApprovalOptions {
                   follows ? "group's" : "founding",
                   folder,
                   needed - managers.missing(approval),
-                  follows ? "; add --propose FILE" : FOUNDERS_HINT));
+                  follows ? "; add --propose" : FOUNDERS_HINT));
     }
     command.submit(proxy, approval);
     return true;
+  }
+
+  private static String propose(Path folder, ManagerCommand command, int needed)
+      throws IOException {
+    try {
+      return OwnerConnection.propose(
+          new GroupFolder(folder).directory(),
+          true,
+          new Bytes(command.statement()),
+          needed,
+          PROPOSAL_SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the proposal was interrupted", e);
+    }
   }
 
   /** Scripts rely on exit code 2 of {@code kv} and {@code map}, and on 1 of all other commands. */

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** What {@code view approve} and {@code view submit} do with a proposed {@link ManagerCommand}. */
@@ -23,15 +24,20 @@ public final class CommandProposals {
 
   /** The command that the statement means in this group, whatever else the file may say. */
   public static ManagerCommand command(Path file, CommandProposal proposal) throws IOException {
-    byte[] statement = proposal.statement().array();
-    return Applications.extension(proposal.cluster())
-        .managerCommand(statement)
-        .or(() -> QuotaClient.Change.of(statement).map(StateQuotaCommand::new))
-        .filter(command -> Arrays.equals(command.statement(), statement))
+    return command(proposal.cluster(), proposal.statement().array())
         .orElseThrow(
             () ->
                 new IOException(
                     file + ": statement is damaged, or was written by a newer release"));
+  }
+
+  /** Empty for a statement that this release does not know. */
+  public static Optional<ManagerCommand> command(ClusterConfig cluster, byte[] statement)
+      throws IOException {
+    return Applications.extension(cluster)
+        .managerCommand(statement)
+        .or(() -> QuotaClient.Change.of(statement).map(StateQuotaCommand::new))
+        .filter(command -> Arrays.equals(command.statement(), statement));
   }
 
   public static void submit(List<Path> files, GroupSession group) throws IOException {

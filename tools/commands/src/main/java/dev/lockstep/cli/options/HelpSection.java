@@ -17,6 +17,7 @@ public enum HelpSection {
   MAINTAIN(
       "Change and repair a group",
       "view leader may-stop roll upgrade replay repair log backup restore"),
+  ACCESS("Organisations and access", "grant organisation proposals approve withdraw"),
   KEYS(
       "Keys and certificates",
       "client-cert client-revoke client-authority replica-keygen replica-tls-key manager-keygen passphrase trust"),

@@ -14,13 +14,19 @@ import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.crypto.Terminals;
 import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.GroupSession;
+import dev.lockstep.launch.OwnerConnection;
 import dev.lockstep.launch.SwitchOutcome;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.view.ViewChange;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -52,9 +58,18 @@ public final class UpgradeCommand implements Callable<Integer> {
   @Option(
       names = "--propose",
       paramLabel = "FILE",
+      arity = "0..1",
+      fallbackValue = "",
       description =
-          "Write the group's switch to this file, for 'view approve' and 'view submit'. Then run this command again.")
+          "Write the group's switch to this file, for 'view approve' and 'view submit'. Then run this command again. Once the group has an access policy, it can keep the proposal itself.")
   private @Nullable Path proposal;
+
+  @Option(
+      names = "--organisation",
+      paramLabel = "NAME=ITEMS",
+      description =
+          "An organisation, with the ids of its replicas and the identities of its client authorities, like acme=0,c12ab-34cd. May be repeated. The command asks for it where it cannot tell.")
+  private Map<String, String> organisations = new LinkedHashMap<>();
 
   @Option(
       names = "--timeout",
@@ -93,15 +108,26 @@ public final class UpgradeCommand implements Callable<Integer> {
     } else if (!state.switches().isEmpty()) {
       try (GroupSession group =
           GroupSessions.open(directory, spec.commandLine().getOut(), timeout, extension)) {
-        if (proposal != null) {
+        View view = group.manager().view();
+        UnaryOperator<ViewChange> access =
+            state.lacksAccessPolicy(view)
+                ? FirstAccess.change(
+                    group,
+                    FirstAccess.organisations(directory.cluster(), view, organisations),
+                    extension)
+                : UnaryOperator.identity();
+        UnaryOperator<ViewChange> next = now -> access.apply(state.next(now));
+        if (proposal != null && OwnerConnection.isGroup(proposal) && !view.hasAccessPolicy()) {
+          throw new IOException("the group cannot keep proposals yet; give --propose FILE");
+        } else if (proposal != null) {
           group.proposeTo(proposal);
-          group.change(state::next);
+          group.change(next);
           return 0;
         }
         group.requireManagerKey();
         confirm();
         while (!state.isReachedBy(group.manager().view())) {
-          group.change(state::next);
+          group.change(next);
         }
         SwitchOutcome.require(group);
       }

@@ -107,11 +107,21 @@ record UpgradeState(GroupSurvey survey, GroupExtension extension) {
     if (hasManagers() && survey.view().serviceVersion() < serviceVersion()) {
       all.add("switch the service to version " + serviceVersion());
     }
+    if (lacksAccessPolicy(survey.view())) {
+      all.add("write down the organisations and the present rights as an access policy");
+    }
     return all;
   }
 
+  /** Only managers can give a group one. */
+  boolean lacksAccessPolicy(View view) {
+    return hasManagers() && !view.hasAccessPolicy();
+  }
+
   boolean isReachedBy(View view) {
-    return view.hasNewestRules() && view.serviceVersion() >= serviceVersion();
+    return view.hasNewestRules()
+        && !lacksAccessPolicy(view)
+        && view.serviceVersion() >= serviceVersion();
   }
 
   /**

@@ -15,7 +15,7 @@ import picocli.CommandLine.ScopeType;
 
 /** The picocli mixin with which an operator overrides the checks of a view change. */
 @NullMarked
-final class ForceOptions {
+public final class ForceOptions {
   @Option(
       names = "--force",
       scope = ScopeType.INHERIT,
@@ -31,7 +31,8 @@ final class ForceOptions {
       description = Loss.HELP)
   private List<String> givenUp = new ArrayList<>();
 
-  GroupSession open(ClusterDirectory directory, PrintWriter out, int timeout)
+  /** Opens a session with these overrides. */
+  public GroupSession open(ClusterDirectory directory, PrintWriter out, int timeout)
       throws IOException, InterruptedException {
     GroupSession group =
         new GroupSession(

@@ -18,6 +18,7 @@ import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.Units;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.launch.Joiner;
+import dev.lockstep.launch.OwnerConnection;
 import dev.lockstep.launch.ReplicaProcesses;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
@@ -80,8 +81,10 @@ public final class ViewCommand implements Runnable {
   @Option(
       names = "--propose",
       paramLabel = "FILE",
+      arity = "0..1",
+      fallbackValue = "",
       scope = ScopeType.INHERIT,
-      description = "Only write the change to this file, for 'approve' and 'submit'.")
+      description = OwnerConnection.PROPOSE_HELP)
   private Path proposal;
 
   @Mixin private ForceOptions force;

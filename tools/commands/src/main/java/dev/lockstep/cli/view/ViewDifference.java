@@ -1,5 +1,6 @@
 package dev.lockstep.cli.view;
 
+import dev.lockstep.cli.access.AccessText;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Contact;
 import dev.lockstep.config.Units;
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -38,15 +40,27 @@ public final class ViewDifference {
    * Lines that start with - for what ends, + for what begins, and a space for what stays. A
    * signature covers the whole new view but only the number of the old one, so all of it is shown.
    */
-  static List<String> of(ClusterConfig cluster, View base, ViewChange change) {
+  public static List<String> of(ClusterConfig cluster, View base, ViewChange change) {
     ViewDifference difference = new ViewDifference(cluster, base, change);
-    difference.compare(difference::replicas);
-    difference.compare(ViewDifference::settings);
-    difference.compare(ViewDifference::managers);
-    difference.compare(
-        each -> each.revokedIdentities().stream().map(id -> "revoked " + identity(id)).toList());
+    difference.compareAll();
     difference.addTheRest();
     return difference.lines;
+  }
+
+  /** Only the lines that differ between two views. */
+  static List<String> between(ClusterConfig cluster, View before, View after) {
+    ViewDifference difference = new ViewDifference(cluster, before, ViewChange.of(after));
+    difference.compareAll();
+    return difference.lines.stream().filter(line -> !line.startsWith(" ")).toList();
+  }
+
+  private void compareAll() {
+    compare(this::replicas);
+    compare(ViewDifference::settings);
+    compare(ViewDifference::managers);
+    compare(
+        each -> each.revokedIdentities().stream().map(id -> "revoked " + identity(id)).toList());
+    compare(each -> each.access().map(AccessText::lines).orElse(List.of()));
   }
 
   private void compare(Function<ViewChange, List<String>> describe) {
@@ -137,6 +151,7 @@ public final class ViewDifference {
     for (View.Member learner : after.learners()) {
       shown = shown.withLearner(learner);
     }
+    shown = after.access().map(shown::withAccess).orElse(shown);
     for (Bytes identity : after.revoked()) {
       shown = shown.withRevoked(identity);
     }
@@ -173,10 +188,28 @@ public final class ViewDifference {
     if (!after.extensions().values().isEmpty()) {
       shown = shown.withRules(after.extensions().get(Extensions.Key.RULES));
     }
-    if (!(after.upgradesRules() ? shown.withUpgradedRules() : shown).equals(after)) {
+    if (!isSame(after.upgradesRules() ? shown.withUpgradedRules() : shown)) {
       lines.add("- " + before);
       lines.add("+ " + after);
     }
+  }
+
+  /** The order of the revoked entries does not count, because the lines follow from it. */
+  private boolean isSame(ViewChange shown) {
+    return Set.copyOf(shown.revoked()).equals(Set.copyOf(after.revoked()))
+        && new ViewChange(
+                shown.base(),
+                shown.members(),
+                shown.learners(),
+                shown.faults(),
+                shown.limits(),
+                shown.managers(),
+                shown.leader(),
+                after.revoked(),
+                shown.leaderOrder(),
+                shown.upgradesRules(),
+                shown.extensions())
+            .equals(after);
   }
 
   private static String hex(byte[] bytes) {

@@ -1,11 +1,14 @@
 package dev.lockstep.cli.view;
 
 import dev.lockstep.cli.Json;
+import dev.lockstep.cli.Text;
+import dev.lockstep.cli.access.AccessText;
 import dev.lockstep.cli.upgrade.Upgrades;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Units;
 import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.launch.GroupSession;
+import dev.lockstep.protocol.view.Approval;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.LeasePolicy;
 import dev.lockstep.protocol.view.Limits;
@@ -65,6 +68,7 @@ final class ViewReport {
               ? "member, weight " + member.weight()
               : group.manager().isReady(member.replica()) ? "learner, has the state" : "learner");
     }
+    view.access().ifPresent(access -> AccessText.lines(access).forEach(out::println));
     out.flush();
   }
 
@@ -83,8 +87,28 @@ final class ViewReport {
           view.faults(),
           GroupSession.ids(view.members()),
           view.learners().isEmpty() ? "" : ", learners " + GroupSession.ids(view.learners()));
+      if (!view.approval().equals(Approval.NONE)) {
+        View before = views.get(view.id() - 1);
+        List<String> approvers = approvers(group, view);
+        out.printf(
+            "  decided at %s, %s%n",
+            AccessText.time(view.approval().timeMicros()),
+            approvers.isEmpty() ? "by tuning" : "approved by " + String.join(", ", approvers));
+        ViewDifference.between(group.directory().cluster(), before, view)
+            .forEach(line -> out.println("  " + Text.printable(line)));
+      }
     }
     out.flush();
+  }
+
+  private static List<String> approvers(GroupSession group, View view) {
+    View before =
+        view.id() <= 1
+            ? group.directory().cluster().view()
+            : group.manager().chain().get(view.id() - 2).view();
+    return view.approval().positions().stream()
+        .map(at -> AccessText.manager(before, before.managers().keys().get(at)))
+        .toList();
   }
 
   private static Map<String, Object> summary(GroupSession group, View view) {
@@ -118,6 +142,11 @@ final class ViewReport {
     summary.put("leader_order", view.leaderOrder());
     summary.put("policy", policy(view.limits().policy()));
     summary.put("lease_us", LeasePolicy.of(view));
+    view.access().ifPresent(access -> summary.put("access", AccessText.fields(access)));
+    if (!view.approval().equals(Approval.NONE)) {
+      summary.put("decided", AccessText.time(view.approval().timeMicros()));
+      summary.put("approved_by", approvers(group, view));
+    }
     return summary;
   }
 

@@ -10,16 +10,13 @@ import dev.lockstep.network.NetworkCounters;
 import dev.lockstep.network.NetworkLimits;
 import dev.lockstep.network.TlsIdentity;
 import dev.lockstep.network.Transports;
-import dev.lockstep.network.Trust;
 import dev.lockstep.network.wire.GroupId;
-import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.replica.peers.ReplicaNetwork;
 import dev.lockstep.sql.message.SessionMessage;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +45,6 @@ final class SessionPort implements AutoCloseable {
   private @Nullable InetSocketAddress address;
   private View newest;
   private int port;
-  private int revokedAuthorities;
   private boolean closed;
 
   /**
@@ -101,12 +97,9 @@ final class SessionPort implements AutoCloseable {
             "replica {}: it has moved, and listens to sessions at port {}", settings.id(), port);
         current.close();
       }
-    } else if (trust.revokedAuthorities() == revokedAuthorities) {
-      current.endRevoked();
     } else {
-      current.endAll(); // only their certificates say which authority clients belong to
+      current.endRevoked();
     }
-    revokedAuthorities = trust.revokedAuthorities();
   }
 
   private int wantedPort() {
@@ -133,7 +126,7 @@ final class SessionPort implements AutoCloseable {
                 cluster.tls()
                     ? new TlsIdentity(credentials.tlsKey(), List.of(credentials.tlsCertificate()))
                     : null,
-                new SessionTrust(trust, settings),
+                ReplicaNetwork.trust(trust, settings.revoked()::contains),
                 limits.withFrames(
                     Math.max(limits.inboundFrameBytes(), CommitParts.COMMIT_BYTES_MAX),
                     limits.outboundFrameBytes())),
@@ -147,29 +140,6 @@ final class SessionPort implements AutoCloseable {
     }
     listener = made;
     port = wanted;
-  }
-
-  /** Native TLS keeps it reachable, so it must not lead to the port or the replica. */
-  private record SessionTrust(ClusterTrust trust, ReplicaSettings settings) implements Trust {
-    @Override
-    public int replicaOf(byte[] subjectPublicKeyInfo) {
-      return trust.replicaOf(subjectPublicKeyInfo);
-    }
-
-    @Override
-    public boolean isClient(X509Certificate[] chain) {
-      return trust.isClient(chain);
-    }
-
-    @Override
-    public Instant endOf(X509Certificate client) {
-      return trust.endOf(client);
-    }
-
-    @Override
-    public boolean isRevoked(ClientId client) {
-      return settings.revoked().contains(client) || trust.isRevoked(client);
-    }
   }
 
   @Override

@@ -5,8 +5,10 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.ReplicaSettings;
+import dev.lockstep.crypto.ClientAuthority;
 import dev.lockstep.network.Endpoint;
 import dev.lockstep.protocol.replica.ReplicaConfig;
+import dev.lockstep.protocol.view.Access;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.DiskVoteFiles;
@@ -289,7 +291,12 @@ public final class LocalSqlCluster implements AutoCloseable {
     SqlClient client =
         SqlClient.of(
             config,
-            keys.authority().issue(config.clusterDigest(), "client-" + clients.size()),
+            keys.authority()
+                .issue(
+                    config.clusterDigest(),
+                    "client-" + clients.size(),
+                    ClientAuthority.LONG,
+                    List.of(Access.ADMIN)),
             ClientSettings.defaults(),
             endpoints,
             clientSettings);

@@ -231,7 +231,12 @@ public final class RunAhead implements Execution {
     for (Request body : bodies) {
       commands.add(
           new Delivery.Command(
-              commands.size(), body.client(), body.session(), body.sequence(), body.unsigned()));
+              commands.size(),
+              body.client(),
+              body.session(),
+              body.sequence(),
+              body.unsigned(),
+              lookahead.endorsementOf(body)));
     }
     long proposedIn = batch.header().proposedInRegency();
     return new Delivery(

@@ -17,6 +17,7 @@ import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.TuningRule;
 import dev.lockstep.protocol.rules.ViewChangeRule;
 import dev.lockstep.protocol.state.SystemOperation;
+import dev.lockstep.protocol.view.Approval;
 import dev.lockstep.protocol.view.Extensions;
 import dev.lockstep.protocol.view.Genesis;
 import dev.lockstep.protocol.view.Signed;
@@ -148,7 +149,17 @@ public final class Membership implements SystemOperation, DeliveryListener, View
           base);
     }
     String refusal = refusalOrNull(asked, base, instance);
-    return refusal == null ? decide(asked.change(), base, header) : refused(refusal, base);
+    return refusal == null
+        ? decide(asked.change(), base, header, new Approval(timeMicros, signers(asked, base)))
+        : refused(refusal, base);
+  }
+
+  /** Of an approved change, in which the first signature of each manager was right. */
+  private static long signers(ViewChange.Request asked, View base) {
+    return asked.approvals().stream()
+        .filter(each -> each.by() >= 0 && each.by() < base.managers().keys().size())
+        .mapToLong(each -> 1L << each.by())
+        .reduce(0, (some, more) -> some | more);
   }
 
   private void resetRation() {
@@ -224,15 +235,18 @@ public final class Membership implements SystemOperation, DeliveryListener, View
                 base.managers().needed(),
                 replica -> false,
                 views::hasHad));
-    return refusal == null ? decide(change, base, header) : refused(refusal, base);
+    return refusal == null
+        ? decide(change, base, header, new Approval(timeMicros, 0))
+        : refused(refusal, base);
   }
 
   private static Bytes refused(String refusal, View base) {
     return new ViewChange.Result(refusal, base.id(), base.firstInstance()).encode();
   }
 
-  private Bytes decide(ViewChange change, View base, Batch.Header header) {
-    View next = rule.next(change, base, header.instance(), header.proposedInRegency());
+  private Bytes decide(ViewChange change, View base, Batch.Header header, Approval approval) {
+    View next =
+        rule.next(change, base, header.instance(), header.proposedInRegency()).approved(approval);
     if (!views.decide(next)) {
       voice.contradict("view " + next.id() + " is certified as another one than was decided here");
     }

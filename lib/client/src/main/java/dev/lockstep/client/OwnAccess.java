@@ -1,0 +1,94 @@
+package dev.lockstep.client;
+
+import dev.lockstep.api.CallEnvelope;
+import dev.lockstep.api.ForbiddenException;
+import dev.lockstep.api.Need;
+import dev.lockstep.config.AccessPolicy;
+import dev.lockstep.config.Grants;
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
+import dev.lockstep.protocol.view.View;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** What a client knows of its own rights, and says of a refusal. Any thread. */
+@NullMarked
+final class OwnAccess {
+  private record Known(int view, boolean hasPolicy, boolean marksReads) {}
+
+  private final ClientId client;
+  private final @Nullable Endorsement claims;
+  private volatile Known known;
+
+  /** The view is the newest one that the client has heard of before it starts. */
+  OwnAccess(ClientId client, Bytes presented, View remembered) {
+    this.client = client;
+    claims = Endorsement.decodeOrNull(presented);
+    known = judge(client, claims, remembered);
+  }
+
+  private static Known judge(ClientId client, @Nullable Endorsement claims, View view) {
+    Optional<Grants> own =
+        AccessPolicy.of(view).map(policy -> policy.grants(client, claims, any -> false));
+    return new Known(
+        view.id(),
+        own.isPresent(),
+        own.filter(grants -> !grants.allows(Need.all(Need.WRITE))).isPresent());
+  }
+
+  private Known in(View view) {
+    Known now = known;
+    if (view.id() > now.view) {
+      now = judge(client, claims, view);
+      known = now;
+    }
+    return now;
+  }
+
+  /** The command as it is sent. A read may have to be ordered, and must not need more then. */
+  byte[] envelop(View view, byte[] command, boolean isRead, String user) {
+    Known now = in(view);
+    boolean isMarked = isRead && now.marksReads;
+    return isMarked || (now.hasPolicy && !user.isEmpty())
+        ? CallEnvelope.wrap(
+            isMarked ? CallEnvelope.Purpose.READ : CallEnvelope.Purpose.CALL, user, command)
+        : command;
+  }
+
+  /** The failure that a reply stands for, or null if the access policy has not refused the call. */
+  @Nullable ForbiddenException refusalIn(byte[] reply) {
+    String reason = ForbiddenException.reasonIn(reply);
+    if (reason == null) {
+      return null;
+    }
+    boolean isNamed = claims != null && !claims.name().isEmpty();
+    String name = claims != null && isNamed ? claims.name() : "NAME";
+    return new ForbiddenException(
+        "client "
+            + (isNamed ? name + " (" + client + ")" : client)
+            + " "
+            + reason.replaceAll("[^ -~]", "?")
+            + remedy(reason.replaceAll("[^ -~]", "?"), name));
+  }
+
+  private String remedy(String reason, String name) {
+    String renew = "'lockstep client-cert DIR " + name + " --renew";
+    String needed = reason.substring(reason.lastIndexOf(' ') + 1);
+    if (reason.equals(Grants.NO_RIGHT)) {
+      return "; " + renew + " --role ROLE' gives it a role, such as reader or writer";
+    } else if (reason.equals(Grants.EXPIRED)) {
+      return "; " + renew + "' renews it";
+    } else if (reason.equals(Grants.LACKS + Need.role(needed))) {
+      return "; " + renew + " --role " + needed + "' gives it that";
+    }
+    return reason.startsWith(Grants.LACKS)
+        ? " for this call; 'lockstep grant DIR "
+            + client
+            + " "
+            + (needed.equals("*") ? "all" : needed)
+            + "' gives it that, and so may another role"
+        : "";
+  }
+}

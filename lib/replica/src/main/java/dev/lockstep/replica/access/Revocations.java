@@ -1,0 +1,71 @@
+package dev.lockstep.replica.access;
+
+import dev.lockstep.config.RevokedClients;
+import dev.lockstep.protocol.bytes.DecodeException;
+import dev.lockstep.protocol.bytes.Decoder;
+import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.view.Names;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** The clients that their own organisations have revoked. Immutable. */
+@NullMarked
+public final class Revocations {
+  public static final Revocations NONE = new Revocations(Map.of());
+
+  /** The most of one organisation. */
+  static final int MOST = 10_000;
+
+  private record Entry(String organisation, ClientId client) {}
+
+  /** By {@link ClientId#within}, the oldest first. */
+  private final Map<ClientId, Entry> entries;
+
+  private Revocations(Map<ClientId, Entry> entries) {
+    this.entries = entries;
+  }
+
+  /** Takes the result of {@link ClientId#within}. */
+  public boolean contains(ClientId within) {
+    return entries.containsKey(within);
+  }
+
+  /** All that {@link #contains} knows, each with what it stands for. */
+  public Map<ClientId, String> describe() {
+    Map<ClientId, String> all = new LinkedHashMap<>();
+    entries.forEach(
+        (id, each) -> all.put(id, RevokedClients.remark(each.client, each.organisation)));
+    return all;
+  }
+
+  long countOf(String organisation) {
+    return entries.values().stream().filter(each -> each.organisation.equals(organisation)).count();
+  }
+
+  Revocations with(String organisation, ClientId client) {
+    Map<ClientId, Entry> more = new LinkedHashMap<>(entries);
+    more.put(client.within(organisation), new Entry(organisation, client));
+    return new Revocations(more);
+  }
+
+  void encodeTo(Encoder out) {
+    out.i32(entries.size());
+    for (Entry each : entries.values()) {
+      out.text(each.organisation).i64(each.client.high()).i64(each.client.low());
+    }
+  }
+
+  static Revocations decode(Decoder in) throws DecodeException {
+    Map<ClientId, Entry> all = new LinkedHashMap<>();
+    for (Entry each : in.list(in.remaining(), Long.BYTES, "revocations", Revocations::entry)) {
+      all.put(each.client.within(each.organisation), each);
+    }
+    return new Revocations(all);
+  }
+
+  private static Entry entry(Decoder in) throws DecodeException {
+    return new Entry(in.text(Names.BYTES, "an organisation"), new ClientId(in.i64(), in.i64()));
+  }
+}
