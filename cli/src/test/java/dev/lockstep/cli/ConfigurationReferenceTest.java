@@ -45,7 +45,9 @@ class ConfigurationReferenceTest {
           "replicas[].host",
           "replicas[].tls-pin",
           "replicas[].signing-key",
-          "managers.keys[].key");
+          "managers.keys[].key",
+          "access.organisations[].authorities[].key",
+          "access.organisations[].authorities[].expires");
 
   @TempDir private static Path folder;
 

@@ -41,6 +41,12 @@ class OperatingGuideTest extends ShellBlocks {
   }
 
   @Test
+  void thePageOnAccessRunsAsItStands() throws Exception {
+    assertThat(run("", Files.readString(Path.of("..", "docs", "operate/access.md"))))
+        .contains("rule for role clerk", "is revoked at all replicas");
+  }
+
+  @Test
   void theDiversityWalkThroughReplacesAReplica() throws Exception {
     assertThat(run("", ManualPage.read("operate/diversity.md").chapter("Walk-through").text()))
         .contains("is 9.80", "Replica 4 (suse) has replaced replica", "\nhello\n");

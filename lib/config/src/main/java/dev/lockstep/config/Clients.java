@@ -94,7 +94,7 @@ public final class Clients {
       ClusterDirectory directory, Order order, List<String> roles) throws IOException {
     Authorities.Found found = Authorities.find(directory, order.organisation);
     try {
-      Names.checked(roles, "a role");
+      Endorsement.check(order.name, roles);
     } catch (IllegalArgumentException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }

@@ -7,7 +7,6 @@ import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.view.Names;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -26,21 +25,33 @@ import org.jspecify.annotations.Nullable;
 public record Endorsement(
     ClientId authority, String name, List<String> roles, long endMicros, Bytes proof) {
   /** The most bytes of an encoded one. */
-  public static final int BYTES = 1280;
+  public static final int BYTES = 384;
 
   private static final int VERSION = 1;
-  private static final int NAME_BYTES = 256;
+
+  /** Of the name and the roles, each with its length. */
+  private static final int CLAIM_BYTES = 256;
+
   private static final int PROOF_BYTES = 128;
 
   /** Refuses what is out of bounds, with a sentence that says why. */
   public Endorsement {
-    roles = Names.checked(roles, "a role");
-    if (name.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES
-        || name.chars().anyMatch(Character::isISOControl)) {
-      throw new IllegalArgumentException("a client's name is too long, or has control characters");
-    } else if (name.isEmpty() && (!roles.isEmpty() || endMicros != Long.MAX_VALUE)) {
+    roles = check(name, roles);
+    if (name.isEmpty() && (!roles.isEmpty() || endMicros != Long.MAX_VALUE)) {
       throw new IllegalArgumentException("a client needs a name");
     }
+  }
+
+  /** Returns the roles in order, or throws {@link IllegalArgumentException} with one sentence. */
+  public static List<String> check(String name, List<String> given) {
+    List<String> roles = Names.checked(given, "a role");
+    if (new Encoder().text(name).texts(roles).length() > CLAIM_BYTES) {
+      throw new IllegalArgumentException(
+          "a client's name and roles are too long; use fewer roles, or shorter ones");
+    } else if (name.chars().anyMatch(Character::isISOControl)) {
+      throw new IllegalArgumentException("a client's name has control characters");
+    }
+    return roles;
   }
 
   /** Says only whose client it is. */
@@ -75,7 +86,7 @@ public record Endorsement(
       Endorsement read =
           new Endorsement(
               new ClientId(in.i64(), in.i64()),
-              in.text(NAME_BYTES, "a name"),
+              in.text(CLAIM_BYTES, "a name"),
               in.texts(Names.MOST, Names.BYTES, "roles"),
               in.i64(),
               in.bytes(PROOF_BYTES, "a proof"));

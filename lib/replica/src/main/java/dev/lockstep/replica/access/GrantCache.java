@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** The grants of recent clients, for as long as the view and the revocations stay. One thread. */
 @NullMarked
 public final class GrantCache {
-  /** More than the default limits allow in sessions or connections. */
+  /** More than a replica has connections. Beyond it, a request can cost a signature's check. */
   static final int MOST = 1 << 14;
 
   private record Known(@Nullable Object presented, Grants grants) {}
