@@ -145,6 +145,7 @@
     <!-- The newest versions whose native files are published for every platform that we name. -->
     <netty.version>4.2.22.Final</netty.version>
     <netty-tcnative.version>2.0.87.Final</netty-tcnative.version>
+    <nimbus.version>10.10</nimbus.version>
     <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- Without the pin Maven takes the 3.x of grpc-protobuf, which lacks what fabric-protos needs. -->
@@ -480,6 +481,11 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus.version}</version>
       </dependency>
       <dependency>
         <groupId>net.java.dev.jna</groupId>

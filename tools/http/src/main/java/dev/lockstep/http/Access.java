@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param token what callers send as their bearer token; empty if only open routes are served
  * @param hostNames names in {@code Host} besides {@code localhost} and the address
  * @param hostAdvice a sentence for a caller that uses another name
+ * @param unixUsers the only users of this machine who may call; empty if that does not matter
  */
 @NullMarked
 public record Access(
@@ -24,7 +27,8 @@ public record Access(
     String token,
     List<String> hostNames,
     String hostAdvice,
-    @Nullable Tls tls) {
+    @Nullable Tls tls,
+    Set<Integer> unixUsers) {
   private static final String SCHEME = "Bearer ";
   private static final String OWN_NAMES =
       "Call it as localhost, or by the address that it listens on.";
@@ -45,6 +49,17 @@ public record Access(
           address.getHostString() + " is not a loopback address, so it needs TLS");
     }
     hostNames = List.copyOf(hostNames);
+    unixUsers = Set.copyOf(unixUsers);
+  }
+
+  /** For callers of any Unix user. */
+  public Access(
+      InetSocketAddress address,
+      String token,
+      List<String> hostNames,
+      String hostAdvice,
+      @Nullable Tls tls) {
+    this(address, token, hostNames, hostAdvice, tls, Set.of());
   }
 
   /** Plain HTTP on 127.0.0.1. Port 0 takes a free one. */
@@ -55,6 +70,24 @@ public record Access(
   /** For open routes, which programs call and web pages do not. */
   public static Access withoutToken(InetSocketAddress address, @Nullable Tls tls) {
     return new Access(address, "", List.of(), OWN_NAMES, tls);
+  }
+
+  /** The same for programs of these users alone, as {@link UnixUsers} finds them. */
+  public Access onlyFor(Set<Integer> users) {
+    return new Access(address, token, hostNames, hostAdvice, tls, users);
+  }
+
+  Access withToken(String other) {
+    return new Access(address, other, hostNames, hostAdvice, tls, unixUsers);
+  }
+
+  void checkUnixUser(OptionalInt user) {
+    if (user.stream().noneMatch(unixUsers::contains)) {
+      throw Problem.notExecuted(
+          403,
+          "foreign-user",
+          "Without client certificates, this server serves only the Unix user who owns its folder.");
+    }
   }
 
   String scheme() {
@@ -102,22 +135,20 @@ public record Access(
     return authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length());
   }
 
+  /** The token in a request's header, which must have one. */
+  static String bearerToken(@Nullable String authorization) {
+    if (authorization == null || !isBearer(authorization)) {
+      throw Problem.notExecuted(
+          401, "missing-token", "Send the header 'Authorization: Bearer TOKEN'.");
+    }
+    return authorization.substring(SCHEME.length()).strip();
+  }
+
   boolean isToken(@Nullable String authorization) {
     return authorization != null
         && !token.isEmpty()
         && isBearer(authorization)
-        && MessageDigest.isEqual(
-            authorization.substring(SCHEME.length()).strip().getBytes(UTF_8),
-            token.getBytes(UTF_8));
-  }
-
-  void checkToken(@Nullable String authorization) {
-    if (authorization == null || !isBearer(authorization)) {
-      throw Problem.notExecuted(
-          401, "missing-token", "Send the header 'Authorization: Bearer TOKEN'.");
-    } else if (!isToken(authorization)) {
-      throw Problem.notExecuted(401, "wrong-token", "The bearer token is not this server's.");
-    }
+        && MessageDigest.isEqual(bearerToken(authorization).getBytes(UTF_8), token.getBytes(UTF_8));
   }
 
   @Override

@@ -8,6 +8,7 @@ import org.jspecify.annotations.NullMarked;
  * @param bodyBytes of one request
  * @param bufferedBytes of all bodies together; as much again is for idempotency keys, and four
  *     times that for unread responses
+ * @param streams of one token or user
  */
 @NullMarked
 public record Bounds(int bodyBytes, long bufferedBytes, int connections, int calls, int streams) {

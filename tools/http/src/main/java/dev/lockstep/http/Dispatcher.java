@@ -10,18 +10,24 @@ import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.net.SocketAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Takes each request through the guards and bounds to its route. For the event loop only. */
 @NullMarked
@@ -37,25 +43,29 @@ final class Dispatcher {
   private final Context loop;
   private final Bounds bounds;
   private final List<Caller> callers = new ArrayList<>();
+  private final User.@Nullable Tokens users;
   private final Connections connections;
+  private final Streams streams;
   private final Executor workers;
   private final WebServer.Listener listener;
 
   private long buffered;
   private int calls;
-  private int streams;
+  private int checks;
 
   Dispatcher(
       Context loop,
       Access access,
       Bounds bounds,
       Map<String, List<Route>> routesByToken,
+      User.@Nullable Tokens users,
       Connections connections,
       Executor workers,
       WebServer.Listener listener) {
     this.loop = loop;
     this.bounds = bounds;
-
+    this.users = users;
+    streams = new Streams(bounds);
     this.connections = connections;
     this.workers = workers;
     this.listener = listener;
@@ -63,12 +73,7 @@ final class Dispatcher {
         (token, routes) ->
             callers.add(
                 new Caller(
-                    new Access(
-                        access.address(),
-                        token,
-                        access.hostNames(),
-                        access.hostAdvice(),
-                        access.tls()),
+                    access.withToken(token),
                     List.copyOf(routes),
                     new IdempotencyKeys(
                         bounds.bufferedBytes() / routesByToken.size(), System::nanoTime))));
@@ -81,7 +86,7 @@ final class Dispatcher {
       return;
     }
     Exchange exchange = new Exchange(request);
-    exchange.guarded(exchange::begin);
+    exchange.guarded(exchange::admit);
   }
 
   void handleInvalid(HttpServerRequest request) {
@@ -114,9 +119,11 @@ final class Dispatcher {
     byte[] plain =
         route.spec.keyedBy == null ? join(head, call.body()) : route.spec.keyedBy.apply(call);
     // With the key in it, the hash does not show that two requests have the same body.
-    return route.spec.keyedHash == null
-        ? plain
-        : route.spec.keyedHash.apply(join(IdempotencyKeys.keyOf(key), plain));
+    return route.spec.keyedHash == null ? plain : route.spec.keyedHash.apply(join(key, plain));
+  }
+
+  private static InetSocketAddress literal(SocketAddress address) {
+    return new InetSocketAddress(address.hostAddress(), address.port());
   }
 
   private static byte[] join(String head, byte[] body) {
@@ -130,11 +137,13 @@ final class Dispatcher {
     private final Caller caller;
     private final long began = System.nanoTime();
     private final List<byte[]> parts = new ArrayList<>();
+    private @Nullable User user;
     private String name = "none";
     private int size;
     private long timer = -1;
     private boolean isStream;
     private boolean isMisunderstood;
+    private boolean isChecking;
     private boolean isCalling;
     private boolean isOver;
 
@@ -160,7 +169,45 @@ final class Dispatcher {
       }
     }
 
-    void begin() {
+    /** Goes on with the result of a check that takes time. The body waits unread meanwhile. */
+    private <T> void after(Supplier<CompletableFuture<T>> check, Consumer<T> next) {
+      if (checks >= bounds.calls()) {
+        throw Problem.busy(checks + " callers wait to be checked, which is the limit.");
+      }
+      CompletableFuture<T> result = check.get();
+      checks++;
+      isChecking = true;
+      request.pause();
+      result.whenComplete(
+          (value, failure) ->
+              loop.runOnContext(
+                  now -> {
+                    checks--;
+                    isChecking = false;
+                    guarded(() -> next.accept(result.join()));
+                    if (!isChecking) {
+                      request.resume();
+                    }
+                  }));
+    }
+
+    void admit() {
+      if (caller.access.unixUsers().isEmpty()) {
+        begin();
+        return;
+      }
+      after(
+          () ->
+              UnixUsers.of(
+                  literal(request.connection().remoteAddress()),
+                  literal(request.connection().localAddress())),
+          found -> {
+            caller.access.checkUnixUser(found);
+            begin();
+          });
+    }
+
+    private void begin() {
       caller.access.checkSource(request.headers().getAll("Host"), request.getHeader("Origin"));
       String[] path = Objects.requireNonNullElse(request.path(), "").split("/", -1);
       Set<String> methods = new TreeSet<>();
@@ -168,7 +215,7 @@ final class Dispatcher {
       for (Route route : caller.routes) {
         Map<String, String> variables = route.match(path);
         if (variables != null && route.spec.method.equals(method)) {
-          receive(route, variables);
+          authenticate(route, () -> receive(route, variables));
           return;
         } else if (variables != null) {
           methods.add(route.spec.method);
@@ -190,12 +237,39 @@ final class Dispatcher {
       return request.method().name().equals("HEAD");
     }
 
-    private void receive(Route route, Map<String, String> variables) {
+    private void authenticate(Route route, Runnable next) {
       name = route.name();
       isStream = route.isStream() && !isHead();
       connections.requireRoom(request.connection());
+      String authorization = request.getHeader("Authorization");
+      if (route.spec.isOpen || caller.access.isToken(authorization)) {
+        next.run();
+        return;
+      }
+      String token = Access.bearerToken(authorization);
+      User.Tokens issuer = users;
+      if (issuer == null) {
+        throw Problem.notExecuted(401, "wrong-token", "The bearer token is not this server's.");
+      }
+      after(
+          () -> issuer.check(token),
+          found -> {
+            user = found;
+            next.run();
+          });
+    }
+
+    /** Keeps the idempotency keys and the streams of users apart. */
+    private String scope() {
+      return user == null ? "" : user.scope();
+    }
+
+    private String streamOwner() {
+      return caller.access.token() + scope();
+    }
+
+    private void receive(Route route, Map<String, String> variables) {
       if (!route.spec.isOpen) {
-        caller.access.checkToken(request.getHeader("Authorization"));
         connections.authenticated(request.connection());
       }
       requireUnderstood(route);
@@ -296,7 +370,7 @@ final class Dispatcher {
           headers.put(each.name(), String.join(", ", request.headers().getAll(each.name())));
         }
       }
-      Request call = new Request(variables, query, headers, takeParts(), null);
+      Request call = new Request(variables, query, headers, takeParts(), user, null);
       String key = request.getHeader(IdempotencyKeys.HEADER);
       String head = name + " " + request.uri() + " " + headers;
       Route.Family family = route.spec.family;
@@ -307,8 +381,8 @@ final class Dispatcher {
                       key == null || chosen.spec.isReadOnly
                           ? start(chosen, call)
                           : caller.keys.once(
-                              groupKey(chosen, IdempotencyKeys.keyOf(key)),
-                              meaning(chosen, key, head, call),
+                              groupKey(chosen, scope() + IdempotencyKeys.keyOf(key)),
+                              meaning(chosen, scope() + IdempotencyKeys.keyOf(key), head, call),
                               keyed -> start(chosen, call.with(keyed))))
               .exceptionally(failure -> unstarted(failure, key != null));
       isCalling = true;
@@ -332,10 +406,10 @@ final class Dispatcher {
     }
 
     void send(Response response) {
-      if (response.events != null && streams >= bounds.streams()) {
-        send(
-            Problem.busy(bounds.streams() + " event streams are open, which is the limit.")
-                .response());
+      Optional<Problem> refusal =
+          response.events == null ? Optional.empty() : streams.refusal(streamOwner());
+      if (refusal.isPresent()) {
+        send(refusal.get().response());
         return;
       }
       isOver = true;
@@ -359,8 +433,12 @@ final class Dispatcher {
         out.putHeader("Content-Security-Policy", POLICY);
       }
       if (response.events != null && !isHead()) {
-        streams++;
-        response.events.accept(new Subscriber(loop, request, () -> streams--));
+        Subscriber subscriber =
+            new Subscriber(loop, request, streams::unreadBytes, streams.add(streamOwner()));
+        response.events.accept(subscriber);
+        if (user != null) {
+          subscriber.expireAt(user.expiry());
+        }
         return;
       }
       if (!isCalling) {

@@ -21,6 +21,7 @@ public final class Request {
   private final Map<String, String> query;
   private final Map<String, String> headers;
   private final byte[] body;
+  private final @Nullable User user;
   private final @Nullable KeyedRequest keyed;
 
   Request(
@@ -28,7 +29,9 @@ public final class Request {
       Map<String, String> query,
       Map<String, String> headers,
       byte[] body,
+      @Nullable User user,
       @Nullable KeyedRequest keyed) {
+    this.user = user;
     this.keyed = keyed;
     this.variables = variables;
     this.query = query;
@@ -37,7 +40,12 @@ public final class Request {
   }
 
   Request with(KeyedRequest key) {
-    return new Request(variables, query, headers, body, key);
+    return new Request(variables, query, headers, body, user, key);
+  }
+
+  /** Who sent it. Empty for a caller with one of the server's own tokens. */
+  public Optional<User> user() {
+    return Optional.ofNullable(user);
   }
 
   /**

@@ -6,30 +6,41 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /** One connection that reads an {@link EventStream} or an {@link EventFeed}. */
 @NullMarked
 final class Subscriber {
-  private static final long UNREAD_BYTES_MAX = 1 << 20;
   private static final long KEEP_ALIVE_MILLIS = 15_000;
 
   private final Context loop;
   private final HttpServerRequest request;
+  private final LongSupplier unreadMax;
   private final AtomicLong unread = new AtomicLong();
   private final AtomicBoolean isDropped = new AtomicBoolean();
 
   /** What the end of the stream has still to run. For the event loop only. */
   private final List<Runnable> endings = new ArrayList<>();
 
-  Subscriber(Context loop, HttpServerRequest request, Runnable onEnd) {
+  Subscriber(Context loop, HttpServerRequest request, LongSupplier unreadMax, Runnable onEnd) {
+    this.unreadMax = unreadMax;
     this.loop = loop;
     this.request = request;
     endings.add(onEnd);
+  }
+
+  /** Ends the stream when its caller's token does. Call it on the event loop. */
+  void expireAt(Instant expiry) {
+    long millis = Math.max(1, Duration.between(Instant.now(), expiry).toMillis());
+    long timer = loop.owner().setTimer(millis, id -> fail(User.expired()));
+    endings.add(() -> loop.owner().cancelTimer(timer));
   }
 
   /** Call it on the event loop. */
@@ -107,7 +118,7 @@ final class Subscriber {
     if (isDropped.get()) {
       return;
     }
-    if (unread.getAndAdd(event.length) > UNREAD_BYTES_MAX) {
+    if (unread.getAndAdd(event.length) > unreadMax.getAsLong()) {
       isDropped.set(true);
       loop.runOnContext(now -> Connections.abort(request.connection()));
     } else {

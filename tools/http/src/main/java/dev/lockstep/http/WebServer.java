@@ -25,6 +25,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,22 +82,29 @@ public final class WebServer implements AutoCloseable {
    */
   public static WebServer start(Access access, Bounds bounds, List<Route> routes, Listener listener)
       throws IOException {
-    return start(access, bounds, Map.of(access.token(), routes), listener);
+    return start(access, bounds, Map.of(access.token(), routes), null, listener);
   }
 
   /**
    * The same with several tokens in place of that of the access. The first one's open routes serve
    * everybody else.
+   *
+   * @param users checks all other tokens, whose users get the first one's routes
    */
   public static WebServer start(
-      Access access, Bounds bounds, Map<String, List<Route>> routesByToken, Listener listener)
+      Access access,
+      Bounds bounds,
+      Map<String, List<Route>> routesByToken,
+      User.@Nullable Tokens users,
+      Listener listener)
       throws IOException {
     HttpServerOptions options = options(access);
     WebServer server = new WebServer(access);
     Context loop = server.vertx.getOrCreateContext();
     Connections connections = new Connections(server.vertx, bounds);
     Dispatcher dispatcher =
-        new Dispatcher(loop, access, bounds, routesByToken, connections, server.workers, listener);
+        new Dispatcher(
+            loop, access, bounds, routesByToken, users, connections, server.workers, listener);
     try {
       server.port =
           server

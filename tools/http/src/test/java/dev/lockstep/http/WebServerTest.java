@@ -11,10 +11,12 @@ import dev.lockstep.api.InvocationException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -157,9 +159,29 @@ class WebServerTest {
             Access.loopback(0, ""),
             new Bounds(1000, 1500, 8, 3, 1),
             Map.of(TOKEN, List.of()),
+            null,
             (route, status, nanos) -> {});
     assertThat(ask(get("/none").replace("localhost", "localhost\r\nOrigin: http://localhost")))
         .contains(" 404 ");
+  }
+
+  @Test
+  void aServerForSomeUnixUsersRefusesTheOthers() throws IOException {
+    for (Set<Integer> users : List.of(Set.of(-2), UnixUsers.owning(Path.of("/proc/self")))) {
+      server.close();
+      server =
+          WebServer.start(
+              Access.loopback(0, "").onlyFor(users),
+              new Bounds(1000, 1500, 8, 3, 1),
+              List.of(
+                  Route.post("/echo", "echo", "")
+                      .open()
+                      .accepts(byte[].class)
+                      .blocking(call -> Response.bytes(call.body()))),
+              (route, status, nanos) -> {});
+      assertThat(ask(post("/echo", "", "hello")))
+          .contains(users.contains(-2) ? "foreign-user" : "hello");
+    }
   }
 
   @Test

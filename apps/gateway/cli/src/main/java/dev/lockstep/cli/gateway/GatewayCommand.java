@@ -2,6 +2,7 @@ package dev.lockstep.cli.gateway;
 
 import dev.lockstep.api.Invoker;
 import dev.lockstep.apps.gateway.Gateway;
+import dev.lockstep.apps.gateway.OpenIdIssuer;
 import dev.lockstep.cli.Application;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.ClientFolders;
@@ -12,6 +13,7 @@ import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.cli.web.LocalSecret;
 import dev.lockstep.cli.web.Serving;
 import dev.lockstep.http.Access;
+import dev.lockstep.http.ClientLogin;
 import dev.lockstep.http.Route;
 import dev.lockstep.replica.BuildInfo;
 import java.io.IOException;
@@ -109,11 +111,24 @@ final class GatewayCommand implements Callable<Integer> {
   private @Nullable Path givenToken;
 
   @Option(
-      names = "--client",
+      names = ClientLogin.OPTION,
       paramLabel = "DIR",
       description =
           "The folder of a further client. A request with that folder's token acts as that client. May be repeated.")
   private List<Path> clients = new ArrayList<>();
+
+  @Option(
+      names = "--oidc-issuer",
+      paramLabel = "URL",
+      description =
+          "Also accept the tokens of this OpenID Connect provider. Their users act as the client in DIR.")
+  private @Nullable String issuer;
+
+  @Option(
+      names = "--oidc-audience",
+      paramLabel = "NAME",
+      description = "What the 'aud' of those tokens must contain. Required with --oidc-issuer.")
+  private @Nullable String audience;
 
   @Option(
       names = "--classpath",
@@ -130,33 +145,39 @@ final class GatewayCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     checkOptions();
-    int started = start ? startGroup() : 0;
-    return started != 0 ? started : Serving.run(this::serve);
+    try (OpenIdIssuer users = users()) {
+      int started = start ? startGroup() : 0;
+      return started != 0 ? started : Serving.run(serving -> serve(serving, users));
+    }
   }
 
-  private void serve(Serving serving) throws IOException, InterruptedException {
+  private @Nullable OpenIdIssuer users() throws IOException {
+    try {
+      return issuer == null || audience == null ? null : new OpenIdIssuer(issuer, audience);
+    } catch (IOException e) {
+      throw new IOException("--oidc-issuer: " + e.getMessage(), e);
+    }
+  }
+
+  private void serve(Serving serving, @Nullable OpenIdIssuer users)
+      throws IOException, InterruptedException {
     List<Connector.Connection> connections = new ArrayList<>();
     try {
       List<Application> applications = applications();
-      Map<String, List<Route>> routes = new LinkedHashMap<>();
       List<GatewayRoutes> all = new ArrayList<>();
       for (Path folder : Stream.concat(Stream.of(directory), clients.stream()).toList()) {
         Connector.Connection connection =
             Connector.overNetwork(folder, Duration.ofSeconds(timeout));
         connections.add(connection);
-        GatewayRoutes served =
-            GatewayRoutes.of(folder, connection.invoker(), service, applications);
-        String token =
-            all.isEmpty() && givenToken != null
-                ? LocalSecret.given(givenToken)
-                : token(served.folder());
-        if (routes.put(token, served.routes()) != null) {
-          throw new IOException(folder + " has the same token as another client of this gateway");
-        }
-        all.add(served);
+        all.add(GatewayRoutes.of(folder, connection.invoker(), service, applications));
+      }
+      Map<String, List<Route>> routes = new LinkedHashMap<>();
+      for (ClientLogin login :
+          ClientLogin.of(all.stream().map(GatewayRoutes::folder).toList(), this::token)) {
+        routes.put(login.secret(), all.get(routes.size()).routes());
       }
       try (Gateway gateway =
-          new Gateway(access(""), BuildInfo.version(), all.get(0).commandBytes(), routes)) {
+          new Gateway(access(""), BuildInfo.version(), all.get(0).commandBytes(), routes, users)) {
         announce(gateway, all.get(0), connections.get(0).invoker());
         serving.await();
       }
@@ -177,7 +198,12 @@ final class GatewayCommand implements Callable<Integer> {
     }
   }
 
-  private static String token(Path folder) throws IOException {
+  private String token(Path folder, boolean isFirst) throws IOException {
+    if (isFirst && givenToken != null) {
+      return LocalSecret.given(givenToken);
+    } else if (!isFirst && !Files.isWritable(folder)) {
+      return LocalSecret.given(folder.resolve(TOKEN));
+    }
     LocalSecret.requireWritable(folder, "--token-file");
     String token = LocalSecret.in(folder.resolve(TOKEN));
     LocalSecret.write(folder.resolve(HEADER), "Authorization: Bearer " + token);
@@ -192,6 +218,11 @@ final class GatewayCommand implements Callable<Integer> {
     }
     if (!invoker.keepsIdempotencyKeys()) {
       out.println("Only this process remembers idempotency keys, until 'lockstep upgrade DIR'.");
+    }
+    if (issuer != null) {
+      out.printf(
+          "Each user of %s with a token for '%s' acts as the client in %s.%n",
+          issuer, audience, served.folder());
     }
     out.printf(
         "The gateway listens on %s. Its token is in %s.",
@@ -211,6 +242,10 @@ final class GatewayCommand implements Callable<Integer> {
           "--timeout is " + timeout + " but must be 1 to " + MAX_TIMEOUT_SECONDS);
     } else if ((certificate == null) != (key == null)) {
       throw new ParameterException(spec.commandLine(), "--tls-cert and --tls-key go together");
+    } else if ((issuer == null) != (audience == null || audience.isBlank())) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--oidc-issuer and --oidc-audience go together, and neither is empty");
     }
     try {
       access("any"); // the tokens are read later, and with one the address needs TLS

@@ -83,7 +83,6 @@ final class EventRoutes {
   }
 
   private Route pages(ServiceDescription.Log log) {
-    EventReader<String> reader = EventReader.ofJson(log.name(), proxy);
     return pages(log.name())
         .returnsJson(
             PAGE_SCHEMA.formatted(
@@ -94,8 +93,14 @@ final class EventRoutes {
             request -> {
               long limit =
                   request.queryNumber("limit", 1, EventReader.MAX_PAGE).orElse(DEFAULT_LIMIT);
-              return reader.page(after(request), (int) limit).thenApply(EventRoutes::page);
+              return reader(log, request)
+                  .page(after(request), (int) limit)
+                  .thenApply(EventRoutes::page);
             });
+  }
+
+  private EventReader<String> reader(ServiceDescription.Log log, Request request) {
+    return EventReader.ofJson(log.name(), request.calls(proxy));
   }
 
   private static Response page(List<Event<String>> events) {
@@ -108,7 +113,6 @@ final class EventRoutes {
 
   /** The first event is read before the response begins, so that a refusal has its status. */
   private Route stream(ServiceDescription.Log log) {
-    EventReader<String> reader = EventReader.ofJson(log.name(), proxy);
     return stream(log.name())
         .async(
             request -> {
@@ -119,6 +123,7 @@ final class EventRoutes {
                       .filter(id -> !id.isEmpty())
                       .map(EventRoutes::position)
                       .orElse(given);
+              EventReader<String> reader = reader(log, request);
               return reader
                   .page(after, 1)
                   .thenApply(first -> Response.feed(new Feed(reader, after, first)));

@@ -7,6 +7,7 @@ import dev.lockstep.http.Bounds;
 import dev.lockstep.http.OpenApi;
 import dev.lockstep.http.Response;
 import dev.lockstep.http.Route;
+import dev.lockstep.http.User;
 import dev.lockstep.http.WebServer;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Serves a group over HTTP, as one of its clients. */
 @NullMarked
@@ -35,18 +37,17 @@ public final class Gateway implements AutoCloseable {
   private final WebServer server;
 
   /**
-   * Starts to listen.
+   * Starts to listen, as several clients with a token each.
    *
    * @param commandBytes the longest command that the group accepts
+   * @param users checks all other tokens, whose users act as the first client
    */
-  public Gateway(Access access, String version, int commandBytes, List<Route> routes)
-      throws IOException {
-    this(access, version, commandBytes, Map.of(access.token(), routes));
-  }
-
-  /** The same as several clients, each with its own token. */
   public Gateway(
-      Access access, String version, int commandBytes, Map<String, List<Route>> routesByToken)
+      Access access,
+      String version,
+      int commandBytes,
+      Map<String, List<Route>> routesByToken,
+      User.@Nullable Tokens users)
       throws IOException {
     Route metrics =
         Route.get("/metrics", "getMetrics", "The gateway's metrics, for Prometheus.")
@@ -65,7 +66,11 @@ public final class Gateway implements AutoCloseable {
                 Stream.concat(routes.stream(), Stream.of(metrics)).toList()));
     server =
         WebServer.start(
-            access, Bounds.forBodiesOf(Math.max(commandBytes, LEAST_BODY_BYTES)), all, this::count);
+            access,
+            Bounds.forBodiesOf(Math.max(commandBytes, LEAST_BODY_BYTES)),
+            all,
+            users,
+            this::count);
   }
 
   private void count(String route, int status, long nanos) {

@@ -53,7 +53,12 @@ public final class ServiceRoutes {
             .readOnly()
             .accepts(byte[].class)
             .returns(byte[].class)
-            .async(request -> invoker.invokeUnorderedAsync(request.body()).thenApply(response)));
+            .async(
+                request ->
+                    request
+                        .calls(invoker)
+                        .invokeUnorderedAsync(request.body())
+                        .thenApply(response)));
   }
 
   /** Pushes as events. It replaces the proxy's push listener. */

@@ -1,5 +1,6 @@
 package dev.lockstep.apps.gateway;
 
+import dev.lockstep.api.Invoker;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.http.Problem;
 import dev.lockstep.http.Response;
@@ -68,10 +69,11 @@ public final class TypedRoutes {
         .async(
             request -> {
               byte[] command = argument.command(request.body());
+              Invoker calls = request.calls(proxy);
               return TypedCalls.result(
                       method.isRead()
-                          ? proxy.invokeUnorderedAsync(command)
-                          : request.calls(proxy).invokeOrderedAsync(command))
+                          ? calls.invokeUnorderedAsync(command)
+                          : calls.invokeOrderedAsync(command))
                   .thenApply(TypedRoutes::response);
             });
   }
