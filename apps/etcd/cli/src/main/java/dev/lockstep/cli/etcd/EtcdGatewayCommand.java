@@ -4,8 +4,14 @@ import dev.lockstep.apps.etcd.gateway.Gateway;
 import dev.lockstep.apps.etcd.gateway.StoreClient;
 import dev.lockstep.cli.Main;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.http.ClientLogin;
+import dev.lockstep.http.UnixUsers;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -22,8 +28,7 @@ import picocli.CommandLine.Spec;
     name = "gateway",
     description = {
       "Run a gateway, until it is stopped (Ctrl-C, SIGTERM).",
-      "It keeps no data. Every program that connects has the rights of the client in DIR, and"
-          + " trusts the gateway, so give each application its own."
+      "It keeps no data. A program acts as the client in DIR if its Unix user owns that client's key, or if it has the password in etcd.password or a client certificate. Programs trust their gateway, so run it on their machine."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -46,11 +51,40 @@ final class EtcdGatewayCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     GRPC_STREAMS.setLevel(Level.SEVERE);
-    long clusterId = store.open().cluster().clusterDigest().a();
-    boolean isRestored = !store.open().cluster().restored().isEmpty();
+    ClientDirectory own = store.open();
     Gateway.Options resolved = options.resolve();
-    try (ServiceProxy proxy = store.connect();
-        Gateway gateway = Gateway.start(proxy, clusterId, resolved)) {
+    List<ServiceProxy> proxies = new ArrayList<>();
+    try {
+      List<Gateway.Client> clients = new ArrayList<>();
+      for (ClientLogin login : options.logins(own)) {
+        EtcdCommand.say(spec, "%s", options.describe(login, clients.isEmpty()));
+        Set<Integer> owners = UnixUsers.owning(login.folder().resolve("key.pem"));
+        ServiceProxy proxy = store.connect(ClientDirectory.open(login.folder()));
+        proxies.add(proxy);
+        clients.add(new Gateway.Client(login, owners, proxy));
+      }
+      serve(own, clients, proxies, resolved);
+    } finally {
+      proxies.forEach(ServiceProxy::close);
+    }
+    return 0;
+  }
+
+  private void serve(
+      ClientDirectory own,
+      List<Gateway.Client> clients,
+      List<ServiceProxy> proxies,
+      Gateway.Options resolved)
+      throws IOException {
+    ServiceProxy proxy = proxies.get(0);
+    long clusterId = own.cluster().clusterDigest().a();
+    boolean isRestored = !own.cluster().restored().isEmpty();
+    try (Gateway gateway =
+        Gateway.start(clients, clusterId, proxy.id().getMostSignificantBits(), resolved)) {
+      for (int i = 0; i < clients.size(); i++) {
+        String login = clients.get(i).login().name();
+        proxies.get(i).onPush((instance, position, index, push) -> gateway.hint(login, push));
+      }
       EtcdCommand.say(spec, "waiting for the replicas");
       gateway
           .whenConnected()
@@ -60,7 +94,6 @@ final class EtcdGatewayCommand implements Callable<Integer> {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return 0;
   }
 
   /** On full disks that may fail, and reads still work. */

@@ -70,6 +70,11 @@ final class EtcdImportCommand implements Callable<Integer> {
               new StoreClient(proxy),
               line -> EtcdCommand.say(spec, "%s", line))
           .run();
+      if (!login.isEmpty()) {
+        EtcdCommand.say(
+            spec,
+            "Users and their passwords are not imported. Make a client for each, and give its folder to the gateway with --client.");
+      }
     } catch (StatusRuntimeException e) {
       if ("etcdserver: user name is empty".equals(e.getStatus().getDescription())) {
         throw new IOException(endpoint + " has users; name one with --user", e);

@@ -1,5 +1,6 @@
 package dev.lockstep.cli.etcd;
 
+import dev.lockstep.cli.ClientFolders;
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.cluster.ApplicationUpCommand;
 import dev.lockstep.launch.ProcessSpec;
@@ -42,6 +43,9 @@ final class EtcdUpCommand extends ApplicationUpCommand {
     folder = directory;
     StoreProcesses processes = new StoreProcesses(directory).withReplicasToStart();
     gateway.resolve(); // finds mistakes before anything starts
+    if (processes.hasClient()) {
+      gateway.logins(ClientFolders.open(directory));
+    }
     return processes.withGateway(gateway.arguments()).list();
   }
 

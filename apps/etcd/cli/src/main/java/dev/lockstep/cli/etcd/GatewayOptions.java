@@ -2,8 +2,13 @@ package dev.lockstep.cli.etcd;
 
 import dev.lockstep.apps.etcd.gateway.Gateway;
 import dev.lockstep.apps.etcd.gateway.TlsFiles;
+import dev.lockstep.cli.ClientFolders;
+import dev.lockstep.cli.web.LocalSecret;
+import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.http.ClientLogin;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,11 +18,12 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How a gateway listens. */
+/** How a gateway listens, and whom it serves. */
 @NullMarked
 final class GatewayOptions {
   private static final Pattern ADDRESS = Pattern.compile("(\\[.*]|[^:/]+):([0-9]{1,5})");
   private static final int MAX_PORT = 65_535;
+  private static final String PASSWORD = "etcd.password";
 
   @Option(
       names = "--listen",
@@ -25,7 +31,7 @@ final class GatewayOptions {
       defaultValue = "127.0.0.1:2379",
       description =
           "Where the gateway listens (default: ${DEFAULT-VALUE}). An address other than loopback"
-              + " needs --tls-cert, --tls-key and --client-ca.")
+              + " needs --tls-cert and --tls-key.")
   private String listen;
 
   @Option(names = "--tls-cert", paramLabel = "FILE", description = "The gateway's PEM certificate.")
@@ -40,7 +46,8 @@ final class GatewayOptions {
   @Option(
       names = "--client-ca",
       paramLabel = "FILE",
-      description = "The PEM certificates of the authorities whose clients may connect.")
+      description =
+          "The PEM certificates of the authorities whose clients may connect. They need no password.")
   private @Nullable Path authorities;
 
   @Option(
@@ -53,9 +60,17 @@ final class GatewayOptions {
   private List<String> advertised = new ArrayList<>();
 
   @Option(
-      names = "--ignore-passwords",
-      description = "Log no warning when a client sends a password. None is ever checked.")
-  private boolean ignoresPasswords;
+      names = "--password-file",
+      paramLabel = "FILE",
+      description = "Read the password from this file, and write none into the client's folder.")
+  private @Nullable Path givenPassword;
+
+  @Option(
+      names = ClientLogin.OPTION,
+      paramLabel = "DIR",
+      description =
+          "The folder client-NAME of a further client. The user NAME with that folder's etcd.password acts as that client. May be repeated.")
+  private List<Path> clients = new ArrayList<>();
 
   /** Made by picocli. */
   GatewayOptions() {}
@@ -65,8 +80,9 @@ final class GatewayOptions {
     InetSocketAddress address =
         address("--listen", listen.matches("[0-9]+") ? "127.0.0.1:" + listen : listen);
     boolean isPlain = certificate == null && key == null && authorities == null;
-    if (!isPlain && (certificate == null || key == null || authorities == null)) {
-      throw new IOException("--tls-cert, --tls-key and --client-ca must be given together");
+    if (!isPlain && (certificate == null || key == null)) {
+      throw new IOException(
+          "--tls-cert and --tls-key must be given together, also for --client-ca");
     }
     TlsFiles tls = isPlain ? null : new TlsFiles(certificate, key, authorities);
     Gateway.Options options =
@@ -78,7 +94,41 @@ final class GatewayOptions {
     } else if (!advertised.stream().allMatch(url -> url.matches("https?://[^/\\s]+:[0-9]{1,5}"))) {
       throw new IOException("--advertise must be a URL like https://gateway.example:2379");
     }
-    return ignoresPasswords ? options.ignoringPasswords() : options;
+    return options;
+  }
+
+  /** The logins of the gateway's own client and of the further ones. */
+  List<ClientLogin> logins(ClientDirectory own) throws IOException {
+    List<Path> folders = new ArrayList<>(List.of(own.path()));
+    for (Path folder : clients) {
+      ClientDirectory client = ClientFolders.open(folder);
+      if (!client.cluster().clusterDigest().equals(own.cluster().clusterDigest())) {
+        throw new IOException(folder + " belongs to another group than " + own.path());
+      }
+      folders.add(client.path());
+    }
+    return ClientLogin.named(folders, this::password);
+  }
+
+  private String password(Path folder, boolean isFirst) throws IOException {
+    Path file = folder.resolve(PASSWORD);
+    if (isFirst && givenPassword != null) {
+      return LocalSecret.given(givenPassword);
+    }
+    if (Files.isWritable(folder)) {
+      return LocalSecret.in(file);
+    }
+    // Nobody knows a random one, but certificates and the key's owner still get in.
+    return Files.exists(file) ? LocalSecret.given(file) : LocalSecret.random();
+  }
+
+  /** Says how a program logs in. */
+  String describe(ClientLogin login, boolean isFirst) {
+    Path file = isFirst && givenPassword != null ? givenPassword : login.folder().resolve(PASSWORD);
+    return Files.exists(file)
+        ? "the password of the user '%s' is in %s".formatted(login.name(), file)
+        : "the user '%s' has no password, because %s is read-only"
+            .formatted(login.name(), login.folder());
   }
 
   static InetSocketAddress address(String name, String text) throws IOException {
@@ -97,15 +147,18 @@ final class GatewayOptions {
   /** The same options, for another process. */
   List<String> arguments() {
     List<String> arguments = new ArrayList<>(List.of("--listen=" + listen));
-    if (certificate != null && key != null && authorities != null) {
+    if (certificate != null && key != null) {
       arguments.add("--tls-cert=" + certificate.toAbsolutePath());
       arguments.add("--tls-key=" + key.toAbsolutePath());
+    }
+    if (authorities != null) {
       arguments.add("--client-ca=" + authorities.toAbsolutePath());
     }
     advertised.forEach(url -> arguments.add("--advertise=" + url));
-    if (ignoresPasswords) {
-      arguments.add("--ignore-passwords");
+    if (givenPassword != null) {
+      arguments.add("--password-file=" + givenPassword.toAbsolutePath());
     }
+    clients.forEach(folder -> arguments.add(ClientLogin.OPTION + "=" + folder.toAbsolutePath()));
     return arguments;
   }
 }

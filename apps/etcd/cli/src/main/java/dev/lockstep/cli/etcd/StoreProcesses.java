@@ -30,7 +30,7 @@ final class StoreProcesses {
     return cluster.replicas().isEmpty() && hasClient();
   }
 
-  private boolean hasClient() {
+  boolean hasClient() {
     return Files.isDirectory(cluster.firstClient());
   }
 

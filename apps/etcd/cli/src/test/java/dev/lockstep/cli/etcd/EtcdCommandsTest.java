@@ -1,6 +1,7 @@
 package dev.lockstep.cli.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.fixtures.ManualPage;
@@ -56,13 +57,17 @@ class EtcdCommandsTest {
     assertThat(group.refused("etcd init @g --ledger")).contains("ledger");
     init("--replicas 1");
     String up = "etcd up @g --listen 127.0.0.1:" + port;
-    assertThat(group.refused("etcd up @g --listen 0.0.0.0:" + port)).contains("client CA");
+    assertThat(group.refused("etcd up @g --listen 0.0.0.0:" + port))
+        .contains("a certificate and its key");
     assertThat(group.refused("etcd up @g --listen localhost")).contains("--listen");
     assertThat(group.refused(up + " --tls-cert @c")).contains("together");
     assertThat(group.refused(up + " --tls-cert @c --tls-key @k --client-ca @a"))
         .contains("No such file");
     Files.writeString(group.path("c"), "hello");
     assertThat(group.refused(up + " --tls-cert @c --tls-key @c --client-ca @c")).contains("no PEM");
+    assertThat(group.refused(up + " --client @g/client")).contains("both be the user 'client'");
+    assertThat(group.refused(up + " --client @none")).contains("none");
+    assertThat(group.refused(up + " --password-file @none")).contains("No such file");
     assertThat(group.refused("etcd grant @g client reed")).contains("'reed'");
     assertThat(group.refused("etcd grant @g nobody read")).contains("nobody");
     assertThat(group.refused("etcd quota @g 0")).contains("SIZE");
@@ -73,6 +78,7 @@ class EtcdCommandsTest {
     assertThat(group.path("g/replica-0/replica.log")).doesNotExist();
     group.ok("init @plain --replicas 1 --base-port " + group.basePort());
     assertThat(group.refused("etcd status @plain")).contains("lockstep etcd init");
+    assertThat(group.refused(up + " --client @plain")).contains("another group");
   }
 
   @Test
@@ -212,6 +218,58 @@ class EtcdCommandsTest {
         """);
   }
 
+  private void addShop() {
+    group.ok("client-cert @g shop");
+    group.ok("etcd grant @g shop read,write --prefix /shop/");
+    group.ok("etcd grant @g client read,write");
+    group.ok("etcd grant @g everyone none");
+  }
+
+  @Test
+  @Tag("slow")
+  void anotherUnixUserNeedsALoginAndGetsItsRights() throws Exception {
+    EtcdShell.assumeInstalled("etcdctl", "curl", "setpriv");
+    assumeTrue(System.getProperty("user.name").equals("root"), "it needs root");
+    init("--replicas 1");
+    up();
+    String prelude =
+        """
+        other() { setpriv --reuid 65534 --regid 65534 --clear-groups "$@"; }
+        refused() { if "${@:2}" > out 2>&1 || ! grep -q "$1" out; then cat out; exit 1; fi; }
+        """;
+    shell.run(
+        prelude
+            + """
+            etcdctl --user root:any put /bank/a 1
+            refused 'user name is empty' other etcdctl get /bank/a
+            refused 'authentication failed' other etcdctl --user root:any get /bank/a
+            other etcdctl --user client:$(cat g/client/etcd.password) get /bank/a | grep -x 1
+            """);
+    addShop();
+    group.ok("etcd down @g");
+    group.ok("etcd up @g --client @g/client-shop --listen 127.0.0.1:" + port);
+    shell.run(
+        prelude
+            + """
+            password=$(cat g/client-shop/etcd.password)
+            shop() { other etcdctl --user shop:$password "$@"; }
+            setpriv --reuid 65534 etcdctl --user shop:$password watch /shop/ --prefix --rev 1 > watch.out &
+            trap "kill $!" EXIT
+            lease=$(shop lease grant 60 | cut -d ' ' -f 2)
+            shop put /shop/a vase --lease $lease
+            shop lease keep-alive --once $lease
+            shop lock /shop/lock true
+            until grep -q vase watch.out; do sleep 0.1; done
+            refused 'permission denied' shop get /bank/a
+            refused 'authentication failed' etcdctl --user shop:wrong get /bank/a
+            etcdctl get /bank/a | grep -x 1
+            post() { other curl -sS --fail-with-body --noproxy '*' http://$ENDPOINT/v3/"$@"; }
+            token=$(post auth/authenticate -d '{"name":"shop","password":"'$password'"}' | sed -E 's/.*"token":"(\\w+)".*/\\1/')
+            post kv/range -d '{"key":"L3Nob3AvYQ=="}' -H "Authorization: $token" | grep dmFzZQ==
+            refused 'user name is empty' post watch -d '{"create_request":{"key":"L3Nob3AvYQ=="}}'
+            """);
+  }
+
   @Test
   @Tag("slow")
   void aGatewayWithTlsAdmitsOnlyCertifiedClients() throws Exception {
@@ -253,6 +311,28 @@ class EtcdCommandsTest {
         .contains("| puts of 1 KiB on the filled keys")
         .doesNotContain("one client");
     assertThat(group.json("etcd status @g").path("keys").asInt()).isEqualTo(201);
+
+    addShop();
+    group.ok("etcd down @g");
+    group.ok(up + " --tls-key @server.key --client @g/client-shop");
+    String https = "export ETCDCTL_CACERT=ca.crt ETCDCTL_ENDPOINTS=https://$ENDPOINT\n";
+    String output =
+        shell.run(
+            https
+                + """
+                openssl req -x509 -key app.key -subj /O=acme/CN=shop -out shop.crt -CA ca.crt -CAkey ca.key
+                etcdctl --cert shop.crt --key app.key put /shop/a 1
+                etcdctl --cert shop.crt --key app.key get a || true
+                etcdctl --cert app.crt --key app.key get a || true
+                """);
+    assertThat(output).containsSubsequence("OK", "permission denied", "user name is empty");
+    group.ok("etcd down @g");
+    group.ok(up.replace("--client-ca @ca.crt", "--tls-key @server.key"));
+    assertThat(
+            shell.run(
+                https
+                    + "etcdctl get a || etcdctl --user client:$(cat g/client/etcd.password) get a"))
+        .contains("user name is empty", "a\n1\n");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.lockstep.apps.etcd;
 
+import dev.lockstep.api.Invoker;
 import dev.lockstep.apps.etcd.gateway.Gateway;
 import dev.lockstep.apps.etcd.proto.CompactionRequest;
 import dev.lockstep.apps.etcd.proto.DeleteRangeRequest;
@@ -16,15 +17,21 @@ import dev.lockstep.apps.etcd.proto.RangeResponse;
 import dev.lockstep.apps.etcd.proto.RequestOp;
 import dev.lockstep.apps.etcd.proto.TxnRequest;
 import dev.lockstep.apps.etcd.proto.TxnResponse;
+import dev.lockstep.http.ClientLogin;
+import dev.lockstep.http.UnixUsers;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /** One connection to a gateway or to etcd. */
 final class Connection implements AutoCloseable {
+  static final String LOGIN = "client";
+
   final int port;
   final ManagedChannel channel;
   final KVGrpc.KVBlockingStub kv;
@@ -39,6 +46,15 @@ final class Connection implements AutoCloseable {
             .build();
     kv = KVGrpc.newBlockingStub(channel);
     leases = LeaseGrpc.newBlockingStub(channel);
+  }
+
+  /** Starts a gateway whose one client, {@link #LOGIN}, serves this process without a password. */
+  static Gateway gateway(Invoker invoker, long memberId, Gateway.Options options)
+      throws IOException {
+    Path self = Path.of("/proc/self");
+    ClientLogin login = new ClientLogin(LOGIN, self, "0123456789abcdef");
+    return Gateway.start(
+        List.of(new Gateway.Client(login, UnixUsers.owning(self), invoker)), 1, memberId, options);
   }
 
   static Gateway.Options anyPort() {

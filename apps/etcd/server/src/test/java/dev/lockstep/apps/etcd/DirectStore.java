@@ -97,7 +97,7 @@ final class DirectStore implements AutoCloseable {
   synchronized Connection connect(int client, Gateway.Options options) throws IOException {
     UUID id = new UUID(0, client);
     if (!gateways.containsKey(id)) {
-      gateways.put(id, Gateway.start(invoker(id), 1, client, options));
+      gateways.put(id, Connection.gateway(invoker(id), client, options));
     }
     connections.add(new Connection(gateways.get(id).port()));
     return connections.get(connections.size() - 1);
@@ -122,7 +122,7 @@ final class DirectStore implements AutoCloseable {
         replies[0],
         (to, push) -> {
           if (!dropsPushes && gateways.containsKey(to)) {
-            gateways.get(to).hint(push);
+            gateways.get(to).hint(Connection.LOGIN, push);
           }
         });
     return replies;
@@ -157,7 +157,7 @@ final class DirectStore implements AutoCloseable {
     assertThat(Arrays.mismatch(snapshot(), snapshot)).isNegative();
   }
 
-  private Invoker invoker(UUID client) {
+  Invoker invoker(UUID client) {
     return new Invoker() {
       @Override
       public CompletableFuture<byte[]> invokeOrderedAsync(byte[] command) {

@@ -27,9 +27,10 @@ final class ReplicatedStore implements AutoCloseable {
   int gateway(boolean getsPushes) throws IOException {
     ServiceProxy proxy = cluster.newClient();
     Gateway gateway =
-        getsPushes
-            ? Gateway.start(proxy, 1, Connection.anyPort())
-            : Gateway.start(proxy, 1, 2, Connection.anyPort());
+        Connection.gateway(proxy, proxy.id().getMostSignificantBits(), Connection.anyPort());
+    if (getsPushes) {
+      proxy.onPush((instance, position, index, push) -> gateway.hint(Connection.LOGIN, push));
+    }
     gateways.add(gateway);
     gateway.whenConnected().join();
     return gateway.port();

@@ -7,39 +7,49 @@ import dev.lockstep.apps.etcd.proto.AuthenticateRequest;
 import dev.lockstep.apps.etcd.proto.AuthenticateResponse;
 import dev.lockstep.apps.etcd.store.EtcdError;
 import io.grpc.stub.StreamObserver;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** There are no users. A login gets the answer of such an etcd, with which clients carry on. */
+/**
+ * Checks passwords. A caller who needs none gets the answer of an etcd without users, with which
+ * clients carry on.
+ */
 @NullMarked
 final class AuthEndpoint extends AuthGrpc.AuthImplBase {
-  private static final Logger LOG = LoggerFactory.getLogger(AuthEndpoint.class);
-
-  private final AtomicBoolean warns;
   private final StoreClient store;
   private final Identity identity;
+  private final Logins logins;
 
-  AuthEndpoint(StoreClient store, Identity identity, boolean ignoresPasswords) {
-    warns = new AtomicBoolean(!ignoresPasswords);
+  AuthEndpoint(StoreClient store, Identity identity, Logins logins) {
     this.store = store;
     this.identity = identity;
+    this.logins = logins;
   }
 
   @Override
   public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> call) {
-    if (warns.getAndSet(false)) {
-      LOG.warn(
-          "a client has sent a password, but this gateway checks no password; protect it with client certificates (--client-ca) and 'lockstep etcd grant'. --ignore-passwords silences this");
+    Optional<String> token = logins.token(request.getName(), request.getPassword());
+    if (token.isEmpty()) {
+      call.onError(
+          (logins.isCallerSettled() ? EtcdError.AUTH_NOT_ENABLED.status() : Logins.WRONG_PASSWORD)
+              .asRuntimeException());
+      return;
     }
-    call.onError(EtcdError.AUTH_NOT_ENABLED.status().asRuntimeException());
+    call.onNext(
+        AuthenticateResponse.newBuilder()
+            .setHeader(identity.header(store.revision()))
+            .setToken(token.get())
+            .build());
+    call.onCompleted();
   }
 
   @Override
   public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> call) {
     call.onNext(
-        AuthStatusResponse.newBuilder().setHeader(identity.header(store.revision())).build());
+        AuthStatusResponse.newBuilder()
+            .setHeader(identity.header(store.revision()))
+            .setEnabled(!logins.isCallerSettled())
+            .build());
     call.onCompleted();
   }
 }

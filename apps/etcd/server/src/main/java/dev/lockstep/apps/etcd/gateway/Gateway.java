@@ -3,23 +3,24 @@ package dev.lockstep.apps.etcd.gateway;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.apps.etcd.http.HttpApi;
 import dev.lockstep.apps.etcd.http.SharedPort;
-import dev.lockstep.apps.etcd.proto.WatchGrpc;
-import dev.lockstep.apps.etcd.proto.WatchRequest;
-import dev.lockstep.apps.etcd.proto.WatchResponse;
 import dev.lockstep.apps.etcd.store.RequestChecks;
-import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.grpc.CallResets;
 import dev.lockstep.grpc.GrpcServer;
+import dev.lockstep.http.ClientLogin;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptors;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -47,29 +48,12 @@ public final class Gateway implements AutoCloseable {
    * @param advertisedUrl what MemberList names, with commas between several; null for the address
    *     on which it listens
    * @param memoryBytes the most that requests may occupy, and also large answers
-   * @param ignoresPasswords whether a client that sends a password is served without a warning in
-   *     the log
    */
   public record Options(
       InetSocketAddress address,
       @Nullable TlsFiles tls,
       @Nullable String advertisedUrl,
-      long memoryBytes,
-      boolean ignoresPasswords) {
-
-    /** Options that warn of the first password, because none is checked. */
-    public Options(
-        InetSocketAddress address,
-        @Nullable TlsFiles tls,
-        @Nullable String advertisedUrl,
-        long memoryBytes) {
-      this(address, tls, advertisedUrl, memoryBytes, false);
-    }
-
-    /** The same options without that warning. */
-    public Options ignoringPasswords() {
-      return new Options(address, tls, advertisedUrl, memoryBytes, true);
-    }
+      long memoryBytes) {
 
     /** Options that let requests and answers have a quarter of the heap each. */
     public Options(InetSocketAddress address, @Nullable TlsFiles tls, @Nullable String url) {
@@ -83,58 +67,82 @@ public final class Gateway implements AutoCloseable {
       } else if (!address.getAddress().isLoopbackAddress()) {
         throw new IOException(
             address.getHostString()
-                + " is not a loopback address, so the gateway needs a certificate, its key and a"
-                + " client CA");
+                + " is not a loopback address, so the gateway needs a certificate and its key");
       }
     }
   }
 
+  /**
+   * A client of the group, and who may act as it.
+   *
+   * @param unixUsers those whose programs need no password, unless the gateway has TLS
+   */
+  public record Client(ClientLogin login, Set<Integer> unixUsers, Invoker invoker) {}
+
   private final Options options;
   private final ScheduledThreadPoolExecutor loop;
-  private final WatchHub hub;
+  private final Map<String, ClientServices> byLogin = new LinkedHashMap<>();
   private final HttpApi http;
   private final GrpcServer server;
   private final CompletableFuture<Void> connected;
 
-  private Gateway(Invoker invoker, Identity identity, Options options) throws IOException {
+  private Gateway(List<Client> clients, Identity identity, Options options) throws IOException {
     options.check();
     this.options = options;
     loop =
         new ScheduledThreadPoolExecutor(
             1, task -> new Thread(task, "etcd-gateway"), new ThreadPoolExecutor.DiscardPolicy());
     loop.setRemoveOnCancelPolicy(true);
-    MemoryBudget memory = new MemoryBudget(options.memoryBytes());
-    StoreClient store = new StoreClient(invoker, memory);
-    WatchHub watches = new WatchHub(store, memory, loop);
-    hub = watches;
-    Heartbeat heartbeat = new Heartbeat(store, loop, watches);
-    store.onNewRevision(watches::wake);
-    watches.onFirstWatcher(heartbeat::subscribeIfDue);
-    LeaderGuard guard = new LeaderGuard(store);
-    StreamLimits streams = new StreamLimits(options.memoryBytes());
-    Monitoring monitoring = new Monitoring(store, watches, streams);
     AnswerMemory answers = new AnswerMemory(options.memoryBytes());
-    KvEndpoint kv = new KvEndpoint(store, identity, answers, heartbeat);
-    LeaseEndpoint leases = new LeaseEndpoint(store, identity);
-    WaitQueue queue = new WaitQueue(kv, leases);
-    List<ServerServiceDefinition> services =
+    ClientServices.Common common =
+        new ClientServices.Common(identity, loop, new MemoryBudget(options.memoryBytes()), answers);
+    for (Client client : clients) {
+      StreamLimits share = new StreamLimits(options.memoryBytes() / clients.size());
+      byLogin.put(client.login.name(), new ClientServices(client.invoker, common, share));
+    }
+    List<ClientServices> all = List.copyOf(byLogin.values());
+    ClientServices first = all.get(0);
+    Logins logins = new Logins(clients);
+    Monitoring monitoring = new Monitoring(all);
+    // These ask the group nothing, and clients call them before they log in.
+    Stream<ServerServiceDefinition> open =
         Stream.of(
-                kv,
-                leases,
-                watchEndpoint(store, identity, watches, loop),
-                new LockEndpoint(kv, queue, watches),
-                new ElectionEndpoint(kv, queue, watches, identity),
-                new MaintenanceEndpoint(store, identity),
-                new AuthEndpoint(store, identity, options.ignoresPasswords()),
-                new ClusterEndpoint(store, identity, this::url))
-            .map(service -> ServerInterceptors.intercept(service, guard, streams, monitoring))
+            ServerInterceptors.intercept(new AuthEndpoint(first.store, identity, logins), logins),
+            new ClusterEndpoint(first.store, identity, this::url).bindService());
+    List<ServerServiceDefinition> services =
+        Stream.concat(
+                open.map(service -> ServerInterceptors.intercept(service, first.guard)),
+                first.services.stream().map(service -> behind(logins, service)))
+            .map(service -> ServerInterceptors.intercept(service, monitoring))
             .toList();
     http = new HttpApi(services, monitoring, MAX_MESSAGE_BYTES);
     server = listen(options, services, http);
-    for (Runnable check : List.<Runnable>of(guard::check, streams::check, answers::check)) {
-      loop.scheduleWithFixedDelay(check, GUARD_MILLIS, GUARD_MILLIS, TimeUnit.MILLISECONDS);
+    all.forEach(each -> repeat(each::check));
+    repeat(answers::check);
+    connected = first.heartbeat.start();
+    all.stream().skip(1).forEach(each -> each.heartbeat.start());
+  }
+
+  private void repeat(Runnable check) {
+    loop.scheduleWithFixedDelay(check, GUARD_MILLIS, GUARD_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /** A service like this one, whose calls go to that of their login. */
+  private ServerServiceDefinition behind(Logins logins, ServerServiceDefinition service) {
+    ServerServiceDefinition.Builder builder =
+        ServerServiceDefinition.builder(service.getServiceDescriptor());
+    for (MethodDescriptor<?, ?> method : service.getServiceDescriptor().getMethods()) {
+      builder.addMethod(behind(logins, method));
     }
-    connected = heartbeat.start();
+    return builder.build();
+  }
+
+  private <Q, R> ServerMethodDefinition<Q, R> behind(Logins logins, MethodDescriptor<Q, R> method) {
+    return ServerMethodDefinition.create(method, logins.choosing(name -> of(name).handler(method)));
+  }
+
+  private ClientServices of(String login) {
+    return Objects.requireNonNull(byLogin.get(login));
   }
 
   private static GrpcServer listen(
@@ -160,40 +168,23 @@ public final class Gateway implements AutoCloseable {
     }
   }
 
-  private static WatchGrpc.WatchImplBase watchEndpoint(
-      StoreClient store, Identity identity, WatchHub hub, ScheduledExecutorService loop) {
-    return new WatchGrpc.WatchImplBase() {
-      @Override
-      public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> call) {
-        return new WatchStream(store, identity, hub, loop, call);
-      }
-    };
-  }
-
   /**
-   * Starts a gateway, and makes it the proxy's push listener. The caller closes the proxy later.
+   * Starts a gateway, which polls for events once a second unless it gets {@link #hint}s.
    *
+   * @param clients with different names. The first one also answers probes
    * @param clusterId what replies name as the cluster's id
    */
-  public static Gateway start(ServiceProxy proxy, long clusterId, Options options)
+  public static Gateway start(List<Client> clients, long clusterId, long memberId, Options options)
       throws IOException {
-    Gateway gateway = start(proxy, clusterId, proxy.id().getMostSignificantBits(), options);
-    proxy.onPush((instance, position, index, message) -> gateway.hint(message));
-    return gateway;
+    return new Gateway(clients, new Identity(clusterId, memberId), options);
   }
 
-  /** Starts a gateway that polls for events once a second, unless it gets {@link #hint}s. */
-  public static Gateway start(Invoker invoker, long clusterId, long memberId, Options options)
-      throws IOException {
-    return new Gateway(invoker, new Identity(clusterId, memberId), options);
+  /** Takes a push of the store to the client with this login. */
+  public void hint(String login, byte[] push) {
+    of(login).watches.hint(push);
   }
 
-  /** Takes a push of the store. */
-  public void hint(byte[] push) {
-    hub.hint(push);
-  }
-
-  /** Completes when the group has answered for the first time. */
+  /** Completes when the group has answered the first client. */
   public CompletableFuture<Void> whenConnected() {
     return connected.copy();
   }

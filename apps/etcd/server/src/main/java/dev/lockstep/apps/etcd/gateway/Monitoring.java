@@ -15,6 +15,7 @@ import io.micrometer.core.instrument.config.NamingConvention;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -32,8 +33,8 @@ final class Monitoring implements Probes, ServerInterceptor {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
   /** The store's figures are those of the last heartbeat, so they are there without a quorum. */
-  Monitoring(StoreClient store, WatchHub hub, StreamLimits streams) {
-    this.store = store;
+  Monitoring(List<ClientServices> clients) {
+    store = clients.get(0).store;
     // The usual convention would cut "_total" off the names of etcd's gauges.
     meters.config().namingConvention(NamingConvention.identity);
     gauge("etcd_server_has_leader", () -> store.isSilent() || store.revision() == 0 ? 0 : 1);
@@ -45,10 +46,14 @@ final class Monitoring implements Probes, ServerInterceptor {
     gauge(
         "etcd_debugging_mvcc_compact_revision",
         () -> Math.max(0, store.lastStatus().getCompactRevision()));
-    gauge("etcd_debugging_mvcc_watcher_total", hub::watcherCount);
+    gauge(
+        "etcd_debugging_mvcc_watcher_total",
+        () -> clients.stream().mapToLong(each -> each.watches.watcherCount()).sum());
     gauge("lockstep_etcd_leases", () -> store.lastStatus().getLeases());
     gauge("lockstep_etcd_full", () -> store.isFull(store.lastStatus()) ? 1 : 0);
-    gauge("lockstep_etcd_streams", streams::streams);
+    gauge(
+        "lockstep_etcd_streams",
+        () -> clients.stream().mapToLong(each -> each.streams.streams()).sum());
   }
 
   private void gauge(String name, Supplier<Number> value) {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The PEM files of one side of a TLS connection. Keys may be RSA or EC, in the forms that openssl,
- * cfssl and kubeadm write. A server needs all three files; a client needs none.
+ * cfssl and kubeadm write. A server needs a certificate and its key; a client needs nothing.
  *
  * @param authorities the CAs that certify the other side
  */
@@ -43,15 +43,17 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, @Nullable
   private record Credentials(PrivateKey key, List<X509Certificate> chain) {}
 
   SslContext forServer() throws IOException {
-    if (certificate == null || key == null || authorities == null) {
-      throw new IOException("a gateway with TLS needs a certificate, its key and a client CA");
+    if (certificate == null || key == null) {
+      throw new IOException("a gateway with TLS needs a certificate and its key");
     }
     Credentials own = credentials(certificate, key);
-    return GrpcSslContexts.configure(SslContextBuilder.forServer(own.key(), own.chain()))
-        .trustManager(certificates(authorities))
-        .applicationProtocolConfig(SharedPort.PROTOCOLS)
-        .clientAuth(ClientAuth.REQUIRE)
-        .build();
+    SslContextBuilder builder =
+        GrpcSslContexts.configure(SslContextBuilder.forServer(own.key(), own.chain()))
+            .applicationProtocolConfig(SharedPort.PROTOCOLS);
+    if (authorities != null) {
+      builder.trustManager(certificates(authorities)).clientAuth(ClientAuth.REQUIRE);
+    }
+    return builder.build();
   }
 
   /** Without authorities, the server's certificate is checked against the JVM's. */

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The HTTP server behind a {@link SharedPort}. It starts with the first HTTP connection, on a
- * loopback port of its own, and answers only the relays, because they have checked TLS.
+ * loopback port of its own, and answers only the relays, because they know who calls.
  */
 @NullMarked
 public final class HttpApi implements AutoCloseable {
@@ -34,12 +34,15 @@ public final class HttpApi implements AutoCloseable {
   private static final String TEXT = "text/plain; charset=utf-8";
   private static final long CLOSE_SECONDS = 5;
 
+  /** A relay's client, and the action that closes its connection even if it does not read. */
+  record Source(Peer peer, Runnable disconnect) {}
+
   private final Map<String, ServerMethodDefinition<?, ?>> methods;
   private final Probes probes;
   private final int maxMessageBytes;
 
-  /** For the address of each relay, the action that closes its client's connection. */
-  private final Map<String, Runnable> relays = new ConcurrentHashMap<>();
+  /** By the address of each relay. */
+  private final Map<String, Source> relays = new ConcurrentHashMap<>();
 
   private final CompletableFuture<InetSocketAddress> address = new CompletableFuture<>();
   private @Nullable Vertx vertx;
@@ -74,16 +77,16 @@ public final class HttpApi implements AutoCloseable {
   }
 
   /** Admits the requests from this address, until the returned action runs. */
-  Runnable admit(InetSocketAddress relay, Runnable disconnect) {
+  Runnable admit(InetSocketAddress relay, Source source) {
     String key = relay.getAddress().getHostAddress() + ":" + relay.getPort();
-    relays.put(key, disconnect);
-    return () -> relays.remove(key, disconnect);
+    relays.put(key, source);
+    return () -> relays.remove(key, source);
   }
 
   private void handle(HttpServerRequest request) {
-    Runnable disconnect =
+    Source source =
         relays.get(request.remoteAddress().hostAddress() + ":" + request.remoteAddress().port());
-    if (disconnect == null) {
+    if (source == null) {
       request.connection().close();
       return;
     }
@@ -103,7 +106,7 @@ public final class HttpApi implements AutoCloseable {
       // Any page that a browser on this machine shows could otherwise write to the store.
       send(request, 403, TEXT, "Requests from web pages are refused\n");
     } else {
-      JsonCall.start(method, request, maxMessageBytes, disconnect);
+      JsonCall.start(method, request, maxMessageBytes, source);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.lockstep.apps.etcd.http;
 
 import com.google.protobuf.Message;
 import dev.lockstep.grpc.CallResets;
+import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -36,6 +37,8 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
   private static final int READY_BYTES = 256 << 10;
   private static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Metadata.Key<String> AUTHORIZATION =
+      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
   private final MethodDescriptor<Q, R> method;
   private final HttpServerRequest request;
@@ -43,6 +46,7 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
   private final io.vertx.core.Context loop = Vertx.currentContext();
   private final Context.CancellableContext context;
   private final Runnable disconnect;
+  private final Attributes attributes;
   private final MethodDescriptor.PrototypeMarshaller<Q> marshaller;
   private final JsonRequests parser;
   private final ArrayDeque<Message> inbox = new ArrayDeque<>();
@@ -58,8 +62,12 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
   private boolean isOver;
 
   private JsonCall(
-      MethodDescriptor<Q, R> method, HttpServerRequest request, int maxBytes, Runnable disconnect) {
-    this.disconnect = disconnect;
+      MethodDescriptor<Q, R> method,
+      HttpServerRequest request,
+      int maxBytes,
+      HttpApi.Source source) {
+    disconnect = source.disconnect();
+    attributes = source.peer().addTo(Attributes.EMPTY);
     context = CallResets.with(Context.ROOT, disconnect).withCancellation();
     this.method = method;
     this.request = request;
@@ -68,13 +76,12 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
     parser = new JsonRequests(prototype(), maxBytes);
   }
 
-  /** {@code disconnect} closes the client's connection, even if it does not read. */
   static <Q, R> void start(
       ServerMethodDefinition<Q, R> method,
       HttpServerRequest request,
       int maxBytes,
-      Runnable disconnect) {
-    new JsonCall<>(method.getMethodDescriptor(), request, maxBytes, disconnect)
+      HttpApi.Source source) {
+    new JsonCall<>(method.getMethodDescriptor(), request, maxBytes, source)
         .start(method.getServerCallHandler());
   }
 
@@ -83,6 +90,10 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
     if ("true".equals(request.getHeader("Grpc-Metadata-" + HAS_LEADER.name()))) {
       headers.put(HAS_LEADER, "true");
     }
+    request
+        .headers()
+        .getAll(AUTHORIZATION.name())
+        .forEach(each -> headers.put(AUTHORIZATION, each));
     response.closeHandler(closed -> finish(false)).drainHandler(drained -> run(this::flush));
     request
         .handler(bytes -> run(() -> take(bytes)))
@@ -249,6 +260,11 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
         listener.onCancel();
       }
     }
+  }
+
+  @Override
+  public Attributes getAttributes() {
+    return attributes;
   }
 
   @Override

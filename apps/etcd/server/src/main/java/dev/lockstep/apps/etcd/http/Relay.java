@@ -20,10 +20,12 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Relay extends ChannelInboundHandlerAdapter {
   private final HttpApi http;
+  private final Peer peer;
   private final List<Object> early = new ArrayList<>();
   private @Nullable Channel server;
 
-  Relay(HttpApi http) {
+  Relay(HttpApi http, Peer peer) {
+    this.peer = peer;
     this.http = http;
   }
 
@@ -57,7 +59,10 @@ final class Relay extends ChannelInboundHandlerAdapter {
             client.close();
             return;
           }
-          Runnable forget = http.admit((InetSocketAddress) channel.localAddress(), client::close);
+          Runnable forget =
+              http.admit(
+                  (InetSocketAddress) channel.localAddress(),
+                  new HttpApi.Source(peer, client::close));
           channel.closeFuture().addListener(closed -> forget.run());
           server = channel;
           early.forEach(channel::writeAndFlush);

@@ -1,20 +1,26 @@
 package dev.lockstep.apps.etcd.http;
 
+import dev.lockstep.http.UnixUsers;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -23,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets HTTP/1 share the port of a gRPC server. After TLS, the first bytes of a connection decide.
  * HTTP/2 goes on as if the port were gRPC's alone, and all else is relayed to the HTTP server.
+ * Either way, each call has the {@link Peer} of its connection.
  */
 @NullMarked
 public final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator {
@@ -75,7 +82,8 @@ public final class SharedPort implements InternalProtocolNegotiator.ProtocolNego
 
   private final class FirstBytes extends ByteToMessageDecoder {
     private final GrpcHttp2ConnectionHandler grpc;
-    private @Nullable Object negotiation;
+    private Peer peer = Peer.UNKNOWN;
+    private @Nullable ProtocolNegotiationEvent negotiation;
     private @Nullable Future<?> deadline;
 
     FirstBytes(GrpcHttp2ConnectionHandler grpc) {
@@ -86,9 +94,24 @@ public final class SharedPort implements InternalProtocolNegotiator.ProtocolNego
     public void handlerAdded(ChannelHandlerContext context) {
       if (tls != null) {
         context.pipeline().addFirst(tls.newHandler(context.alloc()));
+      } else {
+        readOnceTheUserIsKnown(context.channel());
       }
       deadline =
           context.executor().schedule(() -> context.close(), FIRST_BYTES_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void readOnceTheUserIsKnown(Channel channel) {
+      channel.config().setAutoRead(false);
+      UnixUsers.of(
+              (InetSocketAddress) channel.remoteAddress(),
+              (InetSocketAddress) channel.localAddress())
+          .thenAcceptAsync(
+              user -> {
+                peer = new Peer(user, Optional.empty());
+                channel.config().setAutoRead(true);
+              },
+              channel.eventLoop());
     }
 
     @Override
@@ -100,8 +123,8 @@ public final class SharedPort implements InternalProtocolNegotiator.ProtocolNego
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
-      if (event instanceof ProtocolNegotiationEvent) {
-        negotiation = event;
+      if (event instanceof ProtocolNegotiationEvent begun) {
+        negotiation = begun;
       } else {
         super.userEventTriggered(context, event);
       }
@@ -112,11 +135,17 @@ public final class SharedPort implements InternalProtocolNegotiator.ProtocolNego
       if (in.readableBytes() < Integer.BYTES) {
         return;
       }
+      if (tls != null) {
+        peer = Peer.of(context.pipeline().get(SslHandler.class).engine().getSession());
+      }
       if (in.getInt(in.readerIndex()) == PREFACE) {
         context.pipeline().addAfter(context.name(), null, plain.newHandler(grpc));
-        context.fireUserEventTriggered(Objects.requireNonNull(negotiation));
+        ProtocolNegotiationEvent event = Objects.requireNonNull(negotiation);
+        context.fireUserEventTriggered(
+            InternalProtocolNegotiationEvent.withAttributes(
+                event, peer.addTo(InternalProtocolNegotiationEvent.getAttributes(event))));
       } else {
-        context.pipeline().addAfter(context.name(), null, new Relay(http));
+        context.pipeline().addAfter(context.name(), null, new Relay(http, peer));
       }
       context.pipeline().remove(this); // passes the bytes on
     }

@@ -19,7 +19,9 @@ class HttpApiTest {
       for (boolean isRelay : new boolean[] {true, false}) {
         try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
           if (isRelay) {
-            http.admit((InetSocketAddress) socket.getLocalSocketAddress(), () -> {});
+            http.admit(
+                (InetSocketAddress) socket.getLocalSocketAddress(),
+                new HttpApi.Source(Peer.UNKNOWN, () -> {}));
           }
           socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
           assertThat(socket.getInputStream().read()).isEqualTo(isRelay ? 'H' : -1);
