@@ -7,6 +7,7 @@ import dev.lockstep.fabric.admin.ParticipationApi;
 import dev.lockstep.http.Access;
 import dev.lockstep.http.Bounds;
 import dev.lockstep.http.Route;
+import dev.lockstep.http.UnixUsers;
 import dev.lockstep.http.WebServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -50,11 +51,14 @@ public final class Endpoints implements AutoCloseable {
         0,
         TimeUnit.DAYS.toMillis(1));
     if (file != null && file.listen != null) {
-      start("operations", address(file.listen), file, operations.api().routes());
+      start(
+          "operations",
+          Access.withoutToken(address(file.listen), tls(file)),
+          operations.api().routes());
     }
   }
 
-  /** Whoever reaches this endpoint approves for the node, so it is never open to a network. */
+  /** Whoever reaches this endpoint approves for the node, so it is never open to strangers. */
   void startAdmin(@Nullable EndpointFile file, ParticipationApi api) throws IOException {
     if (file == null || file.listen == null) {
       return;
@@ -66,18 +70,16 @@ public final class Endpoints implements AutoCloseable {
               + file.listen
               + " needs TLS with client certificates, or else a loopback address");
     }
-    start("admin", address, file, api.routes());
+    Access access = Access.withoutToken(address, tls(file));
+    start(
+        "admin",
+        file.clientRoots().isEmpty() ? access.onlyFor(UnixUsers.owning(folder)) : access,
+        api.routes());
   }
 
-  private void start(String name, InetSocketAddress address, EndpointFile file, List<Route> routes)
-      throws IOException {
+  private void start(String name, Access access, List<Route> routes) throws IOException {
     try {
-      open.add(
-          WebServer.start(
-              Access.withoutToken(address, tls(file)),
-              BOUNDS,
-              routes,
-              (route, status, nanos) -> {}));
+      open.add(WebServer.start(access, BOUNDS, routes, (route, status, nanos) -> {}));
     } catch (FileSystemException e) {
       throw e;
     } catch (IOException e) {
