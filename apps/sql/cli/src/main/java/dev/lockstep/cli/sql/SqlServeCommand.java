@@ -7,13 +7,17 @@ import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.cli.web.LocalSecret;
 import dev.lockstep.cli.web.Serving;
 import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.http.ClientLogin;
 import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.wire.WireServer;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
@@ -39,6 +43,8 @@ import picocli.CommandLine.TypeConversionException;
 @NullMarked
 final class SqlServeCommand implements Callable<Integer> {
   private static final int MAX_TIMEOUT_SECONDS = 3600;
+  private static final String PASSWORD = "sql.password";
+  private static final String PASS_FILE = "sql.pgpass";
 
   @Parameters(
       paramLabel = "DIR",
@@ -66,6 +72,13 @@ final class SqlServeCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description = "Read the password from this file, and write none into the client's folder.")
   private @Nullable Path givenPassword;
+
+  @Option(
+      names = ClientLogin.OPTION,
+      paramLabel = "DIR",
+      description =
+          "The folder client-NAME of a further client. The user NAME with that folder's sql.password acts as that client. May be repeated.")
+  private List<Path> clients = new ArrayList<>();
 
   @Option(
       names = "--isolation",
@@ -107,18 +120,18 @@ final class SqlServeCommand implements Callable<Integer> {
   }
 
   private void serve(Serving serving) throws IOException, InterruptedException {
-    ClientDirectory folder = ClientFolders.open(directory);
-    Path passwordFile =
-        givenPassword != null ? givenPassword : folder.path().resolve("sql.password");
-    Path passFile = folder.path().resolve("sql.pgpass");
-    try (SqlClient client = SqlClient.open(folder.path())) {
-      String password;
-      if (givenPassword != null) {
-        password = LocalSecret.given(givenPassword);
-      } else {
-        LocalSecret.requireWritable(folder.path(), "--password-file");
-        password = LocalSecret.in(passwordFile);
-        LocalSecret.write(passFile, "127.0.0.1:*:*:*:%s\nlocalhost:*:*:*:%1$s".formatted(password));
+    List<Path> folders = new ArrayList<>(List.of(ClientFolders.open(directory).path()));
+    for (Path folder : clients) {
+      folders.add(ClientFolders.open(folder).path());
+    }
+    List<ClientLogin> logins = ClientLogin.named(folders, this::password);
+    List<WireServer.Login> opened = new ArrayList<>();
+    try {
+      for (ClientLogin login : logins) {
+        int bytes = ClientDirectory.open(login.folder()).cluster().limits().requestBytes();
+        opened.add(
+            new WireServer.Login(
+                login.name(), login.secret(), SqlClient.open(login.folder()), bytes));
       }
       spec.commandLine()
           .getErr()
@@ -126,25 +139,46 @@ final class SqlServeCommand implements Callable<Integer> {
       spec.commandLine().getErr().flush();
       try (WireServer server =
           new WireServer(
-              client,
-              new WireServer.Options(
-                  port,
-                  password,
-                  folder.cluster().limits().requestBytes(),
-                  Duration.ofSeconds(timeout)),
-              isolation)) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.printf(
-            "The front listens on 127.0.0.1:%d. Its password is in %s. Try:%n",
-            server.port(), passwordFile);
-        out.printf(
-            "  %spsql -h 127.0.0.1 -p %d%n",
-            givenPassword != null ? "" : "PGPASSFILE=" + passFile + " ", server.port());
-        out.flush();
+              opened, new WireServer.Options(port, Duration.ofSeconds(timeout), isolation))) {
+        announce(server.port(), logins);
         serving.await();
       }
     } catch (SQLException e) {
       throw new CommandFailure(String.valueOf(e.getMessage()));
+    } finally {
+      opened.forEach(login -> login.client().close());
     }
+  }
+
+  private String password(Path folder, boolean isFirst) throws IOException {
+    if (isFirst && givenPassword != null) {
+      return LocalSecret.given(givenPassword);
+    } else if (!isFirst && !Files.isWritable(folder)) {
+      return LocalSecret.given(folder.resolve(PASSWORD));
+    }
+    LocalSecret.requireWritable(folder, "--password-file");
+    String password = LocalSecret.in(folder.resolve(PASSWORD));
+    LocalSecret.write(
+        folder.resolve(PASS_FILE), "127.0.0.1:*:*:*:%s\nlocalhost:*:*:*:%1$s".formatted(password));
+    return password;
+  }
+
+  private void announce(int listening, List<ClientLogin> logins) {
+    Path own = logins.get(0).folder();
+    PrintWriter out = spec.commandLine().getOut();
+    for (ClientLogin login : logins.subList(1, logins.size())) {
+      out.printf(
+          "The password of the user '%s' is in %s.%n",
+          login.name(), login.folder().resolve(PASSWORD));
+    }
+    out.printf(
+        "The front listens on 127.0.0.1:%d. Its password is in %s. Try:%n",
+        listening, givenPassword != null ? givenPassword : own.resolve(PASSWORD));
+    out.printf(
+        "  %spsql -h 127.0.0.1 -p %d%s%n",
+        givenPassword != null ? "" : "PGPASSFILE=" + own.resolve(PASS_FILE) + " ",
+        listening,
+        logins.size() == 1 ? "" : " -U " + logins.get(0).name());
+    out.flush();
   }
 }

@@ -1,6 +1,7 @@
 package dev.lockstep.cli.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.cli.fixtures.Commands;
@@ -85,6 +86,51 @@ class SqlServeTest {
           assertThat(count.getInt(1)).isEqualTo(inserted).isGreaterThan(5);
         }
       }
+    }
+  }
+
+  @Test
+  void eachUserNeedsThePasswordOfItsClientAndActsAsThat() throws Exception {
+    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
+    Path shop = folder.resolve("shop");
+    try (SqlProcesses processes = new SqlProcesses(folder, "postgres")) {
+      run("client-cert", shop.toString(), "ann");
+      run("client-cert", shop.toString(), "bob");
+      run("client-revoke", shop.toString(), "bob");
+      processes.startAll();
+      processes.awaitHealth(() -> false);
+      List<String> arguments =
+          List.of(
+              "sql",
+              "serve",
+              shop.toString(),
+              "--listen=0",
+              "--client=" + shop.resolve("client-ann"),
+              "--client=" + shop.resolve("client-bob"));
+      try (ServingCommand front = ServingCommand.onThread(folder, arguments)) {
+        String url = "jdbc:postgresql://127.0.0.1:" + front.await("-p (\\d+) ") + "/shop";
+        String own = Files.readString(shop.resolve("client/sql.password")).strip();
+        String ann = Files.readString(shop.resolve("client-ann/sql.password")).strip();
+        String bob = Files.readString(shop.resolve("client-bob/sql.password")).strip();
+        execute(url, "any", own, "CREATE TABLE t (n int PRIMARY KEY)");
+        execute(url, "ann", ann, "INSERT INTO t VALUES (1)");
+        Map.of("ann", own, "bob", ann, "any", ann)
+            .forEach(
+                (user, password) ->
+                    assertThatThrownBy(() -> execute(url, user, password, "SELECT 1"))
+                        .hasMessageContaining("password authentication failed"));
+        assertThatThrownBy(() -> execute(url + "?loginTimeout=5", "bob", bob, "SELECT 1"))
+            .as("a revoked client")
+            .hasMessageNotContaining("password");
+        execute(url, "ann", ann, "INSERT INTO t VALUES (2)");
+      }
+    }
+  }
+
+  private static void execute(String url, String user, String password, String sql)
+      throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url, user, password)) {
+      connection.createStatement().execute(sql);
     }
   }
 

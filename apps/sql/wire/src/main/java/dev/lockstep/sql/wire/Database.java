@@ -14,7 +14,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What all connections share.
@@ -33,9 +32,9 @@ record Database(
     Map<String, String> zones,
     int transactionBytes,
     int timeoutMillis) {
-  static Database of(
-      SqlClient client, WireServer.Options options, WireServer.@Nullable Isolation given)
-      throws SQLException {
+  static Database of(WireServer.Login login, WireServer.Options options) throws SQLException {
+    SqlClient client = login.client();
+    WireServer.Isolation given = options.isolation();
     client.rulesVersion(); // switches a new group, which decides its defaults
 
     Map<String, Object> properties = client.databaseProperties();
@@ -89,7 +88,7 @@ record Database(
           new OwnOids(),
           catalogues,
           new ConcurrentHashMap<>(Map.of("UTC", "UTC")),
-          options.transactionBytes(),
+          login.transactionBytes(),
           (int) options.timeout().toMillis());
     }
   }

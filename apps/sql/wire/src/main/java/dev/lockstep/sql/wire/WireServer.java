@@ -45,20 +45,51 @@ public final class WireServer implements AutoCloseable {
   private static final int GSSAPI = 80_877_104;
 
   /**
-   * What a server needs besides its client.
+   * What a server needs besides its clients.
    *
    * @param port 0 takes a free one
+   * @param timeout for each statement
+   * @param isolation null gives PostgreSQL's, or REPEATABLE READ in a database from an earlier
+   *     release
+   */
+  public record Options(int port, Duration timeout, @Nullable Isolation isolation) {}
+
+  /**
+   * A user, and the client as which it acts. The client stays the caller's to close.
+   *
    * @param password in ASCII
    * @param transactionBytes the group's limit for a command
-   * @param timeout for each statement
    */
-  public record Options(int port, String password, int transactionBytes, Duration timeout) {}
+  public record Login(String user, String password, SqlClient client, int transactionBytes) {}
 
-  private final Database database;
-  private final Scram scram;
+  /** What the connections of one login share. */
+  private static final class Account {
+    final String user;
+    final Scram scram;
+    final Semaphore room = new Semaphore(SESSIONS_MAX);
+    private final Login login;
+    private final Options options;
+    private @Nullable Database database;
+
+    Account(Login login, Options options) {
+      this.login = login;
+      this.options = options;
+      user = login.user;
+      scram = new Scram(login.password);
+    }
+
+    /** Read at the first use, so that a client which the group refuses keeps no other out. */
+    synchronized Database database() throws SQLException {
+      if (database == null) {
+        database = Database.of(login, options);
+      }
+      return database;
+    }
+  }
+
+  private final List<Account> accounts;
   private final ServerSocket listener;
   private final SecureRandom random = new SecureRandom();
-  private final Semaphore room = new Semaphore(SESSIONS_MAX);
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
   /** Connections that have not logged in, oldest first. */
@@ -69,15 +100,6 @@ public final class WireServer implements AutoCloseable {
 
   private final AtomicInteger processIds = new AtomicInteger();
 
-  /**
-   * Starts to serve. The client stays the caller's to close.
-   *
-   * @throws SQLException if the group does not answer, or does not run PostgreSQL
-   */
-  public WireServer(SqlClient client, Options options) throws IOException, SQLException {
-    this(client, options, null);
-  }
-
   /** The level of transactions that name none. */
   public enum Isolation {
     READ_COMMITTED,
@@ -85,13 +107,13 @@ public final class WireServer implements AutoCloseable {
   }
 
   /**
-   * The same with a default level. Null gives PostgreSQL's, or REPEATABLE READ in a database from
-   * an earlier release.
+   * Starts to serve. The first login also stands for every user name that no other has.
+   *
+   * @throws SQLException if the group does not answer the first, or does not run PostgreSQL
    */
-  public WireServer(SqlClient client, Options options, @Nullable Isolation isolation)
-      throws IOException, SQLException {
-    database = Database.of(client, options, isolation);
-    scram = new Scram(options.password());
+  public WireServer(List<Login> logins, Options options) throws IOException, SQLException {
+    accounts = logins.stream().map(login -> new Account(login, options)).toList();
+    accounts.get(0).database();
     try {
       listener =
           new ServerSocket(
@@ -176,10 +198,16 @@ public final class WireServer implements AutoCloseable {
       return;
     }
     Map<String, String> parameters = negotiate(link, code, startup);
-    scram.authenticate(link);
+    Account account =
+        accounts.stream()
+            .filter(each -> each.user.equals(parameters.get("user")))
+            .findFirst()
+            .orElse(accounts.get(0));
+    account.scram.authenticate(link);
     strangers.remove(socket);
     socket.setSoTimeout(0);
-    if (!room.tryAcquire()) {
+    Database database = account.database();
+    if (!account.room.tryAcquire()) {
       throw Errors.of("53300", "sorry, too many clients already; the limit is " + SESSIONS_MAX);
     }
     int processId = processIds.incrementAndGet();
@@ -192,7 +220,7 @@ public final class WireServer implements AutoCloseable {
       backend.run();
     } finally {
       backends.remove(key);
-      room.release();
+      account.room.release();
     }
   }
 

@@ -93,8 +93,8 @@ final class Front implements AutoCloseable {
     cluster = group.engine(this::engine).start();
     server =
         new WireServer(
-            cluster.client(),
-            new WireServer.Options(0, PASSWORD, 1 << 20, Duration.ofSeconds(120)));
+            List.of(new WireServer.Login("any", PASSWORD, cluster.client(), 1 << 20)),
+            new WireServer.Options(0, Duration.ofSeconds(120), null));
     front = new Server(server.port(), "any", "any", PASSWORD);
   }
 
