@@ -15,14 +15,23 @@ public final class Need {
 
   private static final byte[] FIRST = {};
 
+  private enum Scope {
+    RANGE,
+    SOME_KEY,
+    ROLE
+  }
+
   private final String name;
-  private final boolean isRole;
+  private final Scope scope;
+  private final @Nullable Need alternative;
   private final byte[] from;
   private final byte @Nullable [] to;
 
-  private Need(String name, boolean isRole, byte[] from, byte @Nullable [] to) {
+  private Need(
+      String name, Scope scope, byte[] from, byte @Nullable [] to, @Nullable Need alternative) {
     this.name = name;
-    this.isRole = isRole;
+    this.scope = scope;
+    this.alternative = alternative;
     this.from = from;
     this.to = to;
   }
@@ -57,12 +66,31 @@ public final class Need {
    * @param to the first key beyond it, or null if it has no end
    */
   public static Need range(String right, byte[] from, byte @Nullable [] to) {
-    return new Need(right, false, from, to);
+    return new Need(right, Scope.RANGE, from, to, null);
+  }
+
+  /** The right on at least one key, whichever that is. */
+  public static Need someKey(String right) {
+    return new Need(right, Scope.SOME_KEY, FIRST, null, null);
   }
 
   /** A role, whatever rights the caller has. */
   public static Need role(String role) {
-    return new Need(role, true, FIRST, null);
+    return new Need(role, Scope.ROLE, FIRST, null, null);
+  }
+
+  /** Either of the two is enough. A refusal names this one. */
+  public Need or(Need other) {
+    return new Need(name, scope, from, to, alternative == null ? other : alternative.or(other));
+  }
+
+  /** What {@link #or} was given, or null. */
+  public @Nullable Need alternative() {
+    return alternative;
+  }
+
+  public boolean isForSomeKey() {
+    return scope == Scope.SOME_KEY;
   }
 
   /** The right or the role. */
@@ -71,7 +99,7 @@ public final class Need {
   }
 
   public boolean isRole() {
-    return isRole;
+    return scope == Scope.ROLE;
   }
 
   /** The first key. */
@@ -87,6 +115,6 @@ public final class Need {
   /** Names the right or the role, and no key. */
   @Override
   public String toString() {
-    return (isRole ? "the role " : "the right ") + name;
+    return (isRole() ? "the role " : "the right ") + name;
   }
 }

@@ -9,6 +9,7 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Endorsement;
 import dev.lockstep.protocol.view.View;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /** What a client knows of its own rights, and says of a refusal. Any thread. */
 @NullMarked
 final class OwnAccess {
-  private record Known(int view, boolean hasPolicy, boolean marksReads) {}
+  /** Without a policy there are no grants. */
+  private record Known(int view, @Nullable Grants grants, boolean marksReads) {}
 
   private final ClientId client;
   private final @Nullable Endorsement claims;
@@ -34,7 +36,7 @@ final class OwnAccess {
         AccessPolicy.of(view).map(policy -> policy.grants(client, claims, any -> false));
     return new Known(
         view.id(),
-        own.isPresent(),
+        own.orElse(null),
         own.filter(grants -> !grants.allows(Need.all(Need.WRITE))).isPresent());
   }
 
@@ -51,10 +53,19 @@ final class OwnAccess {
   byte[] envelop(View view, byte[] command, boolean isRead, String user) {
     Known now = in(view);
     boolean isMarked = isRead && now.marksReads;
-    return isMarked || (now.hasPolicy && !user.isEmpty())
+    return isMarked || (now.grants != null && !user.isEmpty())
         ? CallEnvelope.wrap(
             isMarked ? CallEnvelope.Purpose.READ : CallEnvelope.Purpose.CALL, user, command)
         : command;
+  }
+
+  /**
+   * The reply that a call with this need would get, or null if the view gives no reason for one.
+   */
+  byte @Nullable [] foreseenRefusal(View view, Need need) {
+    Grants own = in(view).grants;
+    String reason = own == null ? null : own.refusalOf(List.of(need));
+    return reason == null ? null : ForbiddenException.reply(reason);
   }
 
   /** The failure that a reply stands for, or null if the access policy has not refused the call. */

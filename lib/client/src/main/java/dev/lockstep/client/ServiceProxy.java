@@ -1,8 +1,10 @@
 package dev.lockstep.client;
 
+import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.InvocationException.Outcome;
 import dev.lockstep.api.InvocationTimeoutException;
+import dev.lockstep.api.Need;
 import dev.lockstep.api.PushListener;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClientSettings;
@@ -395,6 +397,24 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
   /** Asks for another view, see {@link GroupManager}. */
   CompletableFuture<byte[]> reconfigure(byte[] change) {
     return submit(new Call(this, change, Request.Kind.RECONFIGURE, null, null, null));
+  }
+
+  /**
+   * Whether the access policy of the newest {@linkplain #view known view} gives this client that.
+   * Only the replicas decide; they also know of revocations.
+   */
+  public boolean allows(Need need) {
+    return access.foreseenRefusal(view(), need) == null;
+  }
+
+  /**
+   * Throws the {@link ForbiddenException} that names the remedy, unless it {@link #allows} that.
+   */
+  public void require(Need need) {
+    byte[] refusal = access.foreseenRefusal(view(), need);
+    if (refusal != null) {
+      throw Objects.requireNonNull(access.refusalIn(refusal));
+    }
   }
 
   OwnAccess access() {

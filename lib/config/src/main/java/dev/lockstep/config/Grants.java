@@ -101,10 +101,18 @@ public final class Grants implements Permissions {
 
   @Override
   public boolean allows(Need need) {
+    Need alternative = need.alternative();
+    return has(need) || (alternative != null && allows(alternative));
+  }
+
+  private boolean has(Need need) {
     if (need.isRole()) {
       return enrolment.hasRole(need.name());
     }
     NavigableMap<byte[], Need> own = ranges.getOrDefault(need.name(), ranges.get(Names.ALL));
+    if (need.isForSomeKey()) {
+      return own != null;
+    }
     Map.Entry<byte[], Need> around = own == null ? null : own.floorEntry(need.from());
     return around != null && reaches(around.getValue(), need.to());
   }

@@ -1,5 +1,6 @@
 package dev.lockstep.replica.assembly;
 
+import dev.lockstep.api.RestrictedPush;
 import dev.lockstep.config.Grants;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.DecodeException;
@@ -135,7 +136,8 @@ public final class LoopPorts implements Actions {
 
   @Override
   public void reply(ClientId client, Message.ToClient message) {
-    if (message instanceof Message.Push && !mayListen(client)) {
+    if (message instanceof Message.Push push) {
+      push(client, push);
       return;
     }
 
@@ -156,11 +158,17 @@ public final class LoopPorts implements Actions {
     links.reply(client, message, notice);
   }
 
-  private boolean mayListen(ClientId client) {
+  private void push(ClientId client, Message.Push push) {
     Grants grants =
         listeners.ofConnection(
             client, links.claimsOf(client), protocol.view(), executor.revocations());
-    return grants == null || grants.mayListen();
+    if (grants == null) {
+      links.reply(client, push, null);
+    } else if (grants.mayListen()) {
+      Bytes part = new Bytes(RestrictedPush.partFor(grants, push.payload().array()));
+      links.reply(
+          client, new Message.Push(push.instance(), push.position(), push.index(), part), null);
+    }
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.lockstep.cli.cluster;
 
 import dev.lockstep.api.Executable;
+import dev.lockstep.api.Need;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.cli.CoreCommand;
 import dev.lockstep.cli.GroupExtension;
@@ -9,11 +10,13 @@ import dev.lockstep.cli.backup.BackupState;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.GroupSession;
+import dev.lockstep.protocol.view.AccessRule;
 import dev.lockstep.protocol.view.ViewChange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -47,6 +50,25 @@ public record LedgeredExtension(GroupExtension ledger, GroupExtension inner)
   @Override
   public Optional<ManagerCommand> managerCommand(byte[] statement) {
     return ledger.managerCommand(statement).or(() -> inner.managerCommand(statement));
+  }
+
+  @Override
+  public List<AccessRule> foundingRules(Map<String, String> parameters) {
+    return joined(inner.foundingRules(parameters), ledger.foundingRules(parameters));
+  }
+
+  /** Only the service knows who may read and write its data. */
+  @Override
+  public List<AccessRule> presentRights(GroupSession group) throws IOException {
+    List<AccessRule> own =
+        ledger.presentRights(group).stream()
+            .filter(rule -> !rule.gives(Need.READ) && !rule.gives(Need.WRITE))
+            .toList();
+    return joined(inner.presentRights(group), own);
+  }
+
+  private static List<AccessRule> joined(List<AccessRule> some, List<AccessRule> others) {
+    return Stream.concat(some.stream(), others.stream()).toList();
   }
 
   @Override

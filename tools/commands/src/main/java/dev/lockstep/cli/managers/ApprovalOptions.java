@@ -43,6 +43,11 @@ public final class ApprovalOptions {
   /** Made by picocli. */
   public ApprovalOptions() {}
 
+  /** The value of {@code --propose}; null without that option. */
+  public @Nullable Path proposal() {
+    return proposal;
+  }
+
   /**
    * Has the group execute the command with the keys in the folder, or proposes it.
    *
