@@ -1,21 +1,20 @@
 package dev.lockstep.cli.ledger;
 
+import dev.lockstep.apps.ledger.Ledger;
 import dev.lockstep.apps.ledger.LedgerAuditors;
-import dev.lockstep.cli.ManagerCommand;
+import dev.lockstep.apps.ledger.LedgerClient;
+import dev.lockstep.cli.access.RightHolders;
 import dev.lockstep.cli.managers.ApprovalOptions;
 import dev.lockstep.cli.options.ClientNames;
 import dev.lockstep.cli.options.ReportOption;
-import dev.lockstep.cli.upgrade.Upgrades;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
-import dev.lockstep.protocol.view.GroupRule;
+import dev.lockstep.protocol.view.Access;
+import dev.lockstep.protocol.view.AccessRule;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.UUID;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
@@ -26,32 +25,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "auditors",
     description =
-        "Show or change the clients that may read all commands. A change needs the managers' approval.",
+        "Show or change who has the right 'audit', to read all commands. A change needs the managers' approval.",
     sortOptions = false,
     mixinStandardHelpOptions = true)
 @NullMarked
 final class LedgerAuditorsCommand implements Callable<Integer> {
-  /** The command that puts these auditors in force. */
-  record SetAuditors(LedgerAuditors next) implements ManagerCommand {
-    @Override
-    public byte[] statement() {
-      return next.statement();
-    }
-
-    @Override
-    public List<String> describe() {
-      return List.of(
-          "Auditors: "
-              + (next.everybody()
-                  ? "all clients"
-                  : next.clients().stream().map(ClientNames::show).toList()));
-    }
-
-    @Override
-    public void submit(ServiceProxy proxy, byte[] approval) {
-      next.submit(proxy, approval);
-    }
-  }
+  private static final RightHolders AUDITORS = new RightHolders(Ledger.AUDIT);
 
   @Mixin private GroupArgument group;
 
@@ -60,7 +39,7 @@ final class LedgerAuditorsCommand implements Callable<Integer> {
       paramLabel = "CLIENT",
       description =
           ClientNames.HELP
-              + " Or 'all'. Where all clients were auditors, only the added ones remain.")
+              + " Or role:NAME, or 'all'. Where all clients were auditors, only the added ones remain.")
   private List<String> added = new ArrayList<>();
 
   @Option(names = "--remove", paramLabel = "CLIENT", description = "An auditor, or 'all'.")
@@ -75,41 +54,45 @@ final class LedgerAuditorsCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     ClientDirectory client = group.openLedger();
-    PrintWriter out = report.text();
+    Optional<List<AccessRule>> rules =
+        added.isEmpty() && removed.isEmpty() ? Optional.of(present(client)) : change();
+    if (rules.isEmpty()) {
+      return report.result("pending", true);
+    }
+    List<String> subjects = AUDITORS.among(rules.get());
+    report.say("Auditors: %s", subjects.stream().map(RightHolders::shown).toList());
+    return report.result(
+        "allClients", subjects.contains(AccessRule.EVERYBODY),
+        "auditors", RightHolders.clients(subjects),
+        "subjects", subjects);
+  }
+
+  private List<AccessRule> present(ClientDirectory client) {
     try (ServiceProxy proxy = group.connect(client)) {
-      SetAuditors shown =
-          new SetAuditors(LedgerAuditors.read(proxy, client.cluster().parameters()));
-      if (!added.isEmpty() || !removed.isEmpty()) {
-        Upgrades.require(GroupRule.PRESENT_MANAGERS, proxy.view());
-        shown = new SetAuditors(changed(shown.next()));
-        if (!approval.carryOut(group.directory(), proxy, shown, out)) {
-          return report.result("pending", true);
-        }
-      }
-      shown.describe().forEach(line -> report.say("%s", line));
-      return report.result(
-          "allClients",
-          shown.next().everybody(),
-          "auditors",
-          shown.next().clients().stream().map(ClientNames::show).toList());
+      new LedgerClient(proxy).size(); // brings the proxy to the current view
+      return proxy
+          .view()
+          .access()
+          .map(Access::rules)
+          .orElseGet(() -> LedgerAuditors.read(proxy, client.cluster().parameters()).asRules());
     }
   }
 
-  private LedgerAuditors changed(LedgerAuditors now) throws IOException {
-    if (added.contains("all")) {
-      return new LedgerAuditors(now.serial() + 1, true, new TreeSet<>());
-    }
-    SortedSet<UUID> clients = new TreeSet<>(now.clients());
-    for (String name : removed) {
-      if (name.equals("all")) {
-        clients.clear();
-      } else if (!clients.remove(ClientNames.identity(group.directory(), name))) {
-        throw new IOException(name + " is not listed as an auditor");
-      }
-    }
-    for (String name : added) {
-      clients.add(ClientNames.identity(group.directory(), name));
-    }
-    return new LedgerAuditors(now.serial() + 1, false, clients);
+  private Optional<List<AccessRule>> change() throws IOException {
+    List<String> adding = RightHolders.subjects(group.directory(), added);
+    List<String> removing = RightHolders.subjects(group.directory(), removed);
+    return RightHolders.carryOut(
+        group,
+        approval,
+        report.text(),
+        access -> {
+          List<String> leaving = new ArrayList<>(removing);
+          if (leaving.removeIf(AccessRule.EVERYBODY::equals)) {
+            leaving.addAll(AUDITORS.listedIn(access));
+          } else if (AUDITORS.listedIn(access).contains(AccessRule.EVERYBODY)) {
+            leaving.add(AccessRule.EVERYBODY);
+          }
+          return AUDITORS.change(access, adding, leaving);
+        });
   }
 }

@@ -182,6 +182,11 @@ final class LedgerCommand implements Runnable {
       throws IOException {
     Receipt receipt = TrustOptions.receipt(file);
     Entry entry = trust.verify(receipt, receipt::verify);
+    if (entry.kind() == Entry.Kind.ENROLMENT
+        && (appended != null || command != null || result != null)) {
+      throw new VerificationException(
+          "the receipt is for a caller's enrolment, not for a command or an appended file");
+    }
     boolean isCall = entry.kind() == Entry.Kind.CALL;
     if (isCall && appended != null) {
       throw new VerificationException("the receipt is for a command, not for an appended file");
@@ -195,7 +200,13 @@ final class LedgerCommand implements Runnable {
     report.say(
         "Valid: entry %d, ordered at %s for client %s.",
         receipt.index(), entry.time(), ClientNames.show(entry.context().client()));
-    report.say("  %s %s", isCall ? "command" : "file", commandLine);
+    String subject =
+        switch (entry.kind()) {
+          case CALL -> "command";
+          case APPEND -> "file";
+          case ENROLMENT -> "enrolment";
+        };
+    report.say("  %s %s", subject, commandLine);
     if (isCall) {
       report.say("  result %s", resultLine);
     }

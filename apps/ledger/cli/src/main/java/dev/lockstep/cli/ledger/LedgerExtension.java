@@ -1,6 +1,8 @@
 package dev.lockstep.cli.ledger;
 
 import dev.lockstep.api.Executable;
+import dev.lockstep.api.ExecutionRule;
+import dev.lockstep.api.Need;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.apps.ledger.Archives;
@@ -9,6 +11,7 @@ import dev.lockstep.apps.ledger.LedgerAuditors;
 import dev.lockstep.apps.ledger.LedgerClient;
 import dev.lockstep.apps.ledger.LedgerQuota;
 import dev.lockstep.apps.ledger.notary.NotaryChange;
+import dev.lockstep.apps.ledger.notary.NotaryClient;
 import dev.lockstep.apps.ledger.notary.NotaryParameters;
 import dev.lockstep.apps.ledger.notary.NotaryService;
 import dev.lockstep.cli.GroupExtension;
@@ -19,6 +22,8 @@ import dev.lockstep.config.Durability;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.GroupException;
 import dev.lockstep.launch.GroupSession;
+import dev.lockstep.protocol.view.Access;
+import dev.lockstep.protocol.view.AccessRule;
 import dev.lockstep.protocol.view.ViewChange;
 import java.io.IOException;
 import java.io.InputStream;
@@ -96,8 +101,35 @@ final class LedgerExtension implements GroupExtension {
   public Optional<ManagerCommand> managerCommand(byte[] statement) {
     return LedgerQuota.proposedBy(statement)
         .<ManagerCommand>map(LedgerQuotaCommand.SetQuota::new)
-        .or(() -> LedgerAuditors.proposedBy(statement).map(LedgerAuditorsCommand.SetAuditors::new))
         .or(() -> NotaryChange.of(statement).filter(any -> isNotary).map(NotaryChangeCommand::new));
+  }
+
+  @Override
+  public List<AccessRule> foundingRules(Map<String, String> parameters) {
+    List<AccessRule> rules = new ArrayList<>(LedgerAuditors.initial(parameters).asRules());
+    if (isNotary) {
+      rules.addAll(NotaryParameters.of(parameters).asRules(AccessRule.role(Access.WRITER)));
+    }
+    return rules;
+  }
+
+  @Override
+  public List<AccessRule> presentRights(GroupSession group) throws IOException {
+    Map<String, String> parameters = group.directory().cluster().parameters();
+    List<AccessRule> rules = new ArrayList<>();
+    if (isNotary) {
+      rules.add(AccessRule.of(AccessRule.EVERYBODY, Need.READ));
+      NotaryParameters limits =
+          ExecutionRule.MANAGED_LEDGER.holdsUnder(group.manager().view().rulesVersion())
+              ? new NotaryClient(new LedgerClient(group.proxy())).status().limits()
+              : NotaryParameters.of(parameters);
+      rules.addAll(limits.asRules(AccessRule.EVERYBODY));
+    } else {
+      rules.addAll(GroupExtension.super.presentRights(group));
+      rules.add(AccessRule.of(AccessRule.EVERYBODY, Ledger.RECEIPT));
+    }
+    rules.addAll(LedgerAuditors.read(group.proxy(), parameters).asRules());
+    return rules;
   }
 
   @Override
@@ -125,10 +157,10 @@ final class LedgerExtension implements GroupExtension {
     List<String> warnings = new ArrayList<>();
     warnings.add(
         "The ledger gets a new origin. Verifiers need a new trust file, and the old one for earlier receipts.");
-    warnings.add("The quotas and auditors go back to those of the backup.");
+    warnings.add("The quotas go back to those of the backup.");
     if (isNotary) {
       warnings.add(
-          "So do the notary's limits and clients. Under rules version 2 it commits nothing until 'lockstep notary resume'; keep the mirror and the trust file for that.");
+          "So do the notary's limits. Under rules version 2 it commits nothing until 'lockstep notary resume'; keep the mirror and the trust file for that.");
     }
     return warnings;
   }

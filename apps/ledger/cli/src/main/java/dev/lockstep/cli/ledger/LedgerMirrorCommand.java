@@ -1,5 +1,6 @@
 package dev.lockstep.cli.ledger;
 
+import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.apps.ledger.ForkException;
 import dev.lockstep.apps.ledger.LedgerAuditors;
@@ -73,9 +74,7 @@ final class LedgerMirrorCommand implements Callable<Integer> {
     requireMirrorOrEmpty();
     List<Path> archives = localServiceFolders();
     try (ServiceProxy proxy = group.connect(client)) {
-      if (withCommands
-          && archives.isEmpty()
-          && !LedgerAuditors.read(proxy, client.cluster().parameters()).includes(proxy.id())) {
+      if (withCommands && archives.isEmpty() && !isAuditor(proxy, client)) {
         throw new CommandFailure(
             "--commands needs a replica's folder in DIR, or an auditor's client; 'lockstep ledger auditors' names those");
       }
@@ -105,6 +104,16 @@ final class LedgerMirrorCommand implements Callable<Integer> {
       }
     }
     return 0;
+  }
+
+  private static boolean isAuditor(ServiceProxy proxy, ClientDirectory client) {
+    new LedgerClient(proxy).size(); // a client without any role learns that first
+    try {
+      LedgerAuditors listed = LedgerAuditors.read(proxy, client.cluster().parameters());
+      return proxy.view().hasAccessPolicy() || listed.includes(proxy.id());
+    } catch (ForbiddenException lacksTheRight) {
+      return false;
+    }
   }
 
   private long update(Mirror mirror) throws IOException {

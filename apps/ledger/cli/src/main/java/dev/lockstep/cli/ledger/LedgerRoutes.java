@@ -41,7 +41,7 @@ final class LedgerRoutes {
 
   record LedgerEntry(
       long index,
-      @Field("call or append.") String kind,
+      @Field("call, append or enrolment.") String kind,
       @Field("When the group ordered it, in RFC 3339.") String time,
       @Field("The identity of its client.") String client,
       @Field("The SHA-256 of the command, or the one that was appended.") String sha256,

@@ -47,7 +47,6 @@ record NotaryChangeCommand(NotaryChange change) implements ManagerCommand {
     limits
         .clients()
         .forEach((id, quota) -> lines.add("client " + ClientNames.show(id) + " may use " + quota));
-    lines.add(limits.clients().isEmpty() ? "all clients may commit" : "no other client may commit");
     return lines;
   }
 

@@ -106,7 +106,7 @@ final class NotaryCommand implements Runnable {
     }
     return outcome instanceof Outcome.Full
         ? "the quota of the notary or of this client is used up; 'lockstep notary limits' raises it"
-        : "this client may not commit; 'lockstep notary limits' lists those that may";
+        : "this client may not commit; 'lockstep grant DIR CLIENT commit' allows that";
   }
 
   private static String consumed(StateRef state, Digest consumer) {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
     description = {
       "Create a notary's cluster, as 'lockstep init --ledger' does. 'lockstep up' starts it.",
       "--parameter notary.states=N sets its quota (default: what fits the heap or the disk), and --parameter"
-          + " notary.clients=ID,ID:QUOTA the clients that may commit (default: all)."
+          + " notary.clients=ID,ID:QUOTA the clients that may commit (default: the role writer)."
           + " --request-bytes defaults to 512KiB, which holds the largest transaction."
     })
 @NullMarked

@@ -54,8 +54,16 @@ class LedgerCommandsTest {
     group.ok("ledger receipt @g 0 --out @call");
     group.ok("trust @g @trust");
     assertThat(group.refused("ledger mirror @g @g")).contains("neither empty nor a mirror");
-    assertThat(group.refused("ledger mirror @g/client @m --commands")).contains("ledger auditors");
-    group.ok("ledger mirror @g/client @public");
+    group.ok("client-cert @g bob --role reader");
+    String byBob = "ledger mirror @g/client-bob @bobs --commands";
+    assertThat(group.refused(byBob)).contains("ledger auditors");
+    group.ok("ledger mirror @g/client-bob @public");
+    group.ok("ledger auditors @g --add bob");
+    assertThat(group.json("ledger auditors @g").get("auditors")).hasSize(1);
+    group.ok(byBob);
+    group.ok("ledger auditors @g --remove bob");
+    assertThat(group.refused("ledger auditors @g --remove bob")).contains("no rule");
+    group.refused(byBob);
     assertThat(group.refused("ledger audit @public --trust @trust --service kv"))
         .contains("--commands");
     group.ok("ledger mirror @g @m --commands");

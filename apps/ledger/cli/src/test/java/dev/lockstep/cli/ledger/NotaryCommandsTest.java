@@ -83,6 +83,28 @@ class NotaryCommandsTest {
         .contains("does not show a commit");
   }
 
+  @Test
+  @Tag("integration")
+  void theClientsOfAnEarlierNotaryKeepTheirRightsAndTheManagersChangeThem() {
+    group.ok(
+        "notary init @g --replicas 1 --founded-under 2 --parameter notary.clients=c1-2 --parameter ledger.auditors=c3-4 --base-port "
+            + group.basePort());
+    group.ok("up @g");
+    assertThat(group.refused("notary limits @g --client client")).contains("lockstep upgrade");
+    group.ok("upgrade @g --yes");
+    assertThat(group.ok("view show @g")).contains("client c1-2: commit", "client c3-4: audit");
+    group.ok("client-cert @g party --role writer");
+    String commit = "notary commit @g/client-party";
+    assertThat(group.refused(commit + spend(1, 1))).contains("lockstep grant");
+    group.ok("notary limits @g --client party:1");
+    group.ok(commit + spend(1, 1));
+    assertThat(group.refused(commit + spend(2, 2))).contains("quota");
+    group.ok("notary limits @g --remove-client party");
+    assertThat(group.refused(commit + spend(2, 2))).contains("may not commit");
+    group.ok("notary limits @g --all-clients");
+    group.ok(commit + spend(2, 2));
+  }
+
   /** Commits one by one, so that there are instances enough for checkpoints. */
   private void commitMany(int from, int count) throws IOException {
     try (ServiceProxy proxy =

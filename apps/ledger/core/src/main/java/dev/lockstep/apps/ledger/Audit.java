@@ -1,20 +1,28 @@
 package dev.lockstep.apps.ledger;
 
+import dev.lockstep.api.Enrolment;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Permissions;
 import dev.lockstep.api.VersionedService;
+import dev.lockstep.config.AccessPolicy;
 import dev.lockstep.config.Generations;
 import dev.lockstep.config.Trust;
 import dev.lockstep.crypto.VerificationException;
+import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Executes all commands of a mirror again, and compares the results with the ledger. */
 @NullMarked
@@ -25,6 +33,12 @@ public final class Audit {
   private final ObjLongConsumer<View> guard;
   private final List<Entry> group = new ArrayList<>();
   private final List<byte[]> commands = new ArrayList<>();
+
+  /** The callers that entries after the group's calls have named, by their positions. */
+  private final Map<Integer, Enrolment> callers = new HashMap<>();
+
+  private @Nullable View ordering;
+  private @Nullable AccessPolicy policy;
 
   /** The index of the group's first entry. */
   private long done;
@@ -87,6 +101,13 @@ public final class Audit {
   }
 
   private void add(Entry entry, byte[] command) {
+    if (entry.kind() == Entry.Kind.ENROLMENT) {
+      callers.put(entry.context().position(), Enrolments.decode(command));
+      return;
+    }
+    if (!callers.isEmpty()) {
+      executeGroup();
+    }
     if (entry.kind() == Entry.Kind.APPEND) {
       executeGroup();
       done++;
@@ -118,6 +139,10 @@ public final class Audit {
   private void enter(long instance) {
     View view = views.viewAt(instance);
     guard.accept(view, instance);
+    if (!view.equals(ordering)) {
+      ordering = view;
+      policy = AccessPolicy.of(view).orElse(null);
+    }
     int needed =
         version < versioned.oldestVersion() ? version : Math.max(version, view.serviceVersion());
     if (needed < versioned.oldestVersion() || needed > versioned.version()) {
@@ -160,7 +185,18 @@ public final class Audit {
         at.client(),
         at.session(),
         at.sequence(),
-        at.position());
+        at.position(),
+        entry.isDeadline() ? null : permissionsOf(at));
+  }
+
+  /** A call whose caller is not recorded did not ask for it. */
+  private @Nullable Permissions permissionsOf(MessageContext call) {
+    UUID client = call.client();
+    return policy == null
+        ? null
+        : policy.grants(
+            new ClientId(client.getMostSignificantBits(), client.getLeastSignificantBits()),
+            callers.getOrDefault(call.position(), Enrolment.NONE));
   }
 
   private void executeGroup() {
@@ -179,6 +215,8 @@ public final class Audit {
                 .formatted(done, group.get(i).time()));
       }
     }
+    done += callers.size();
+    callers.clear();
     group.clear();
     commands.clear();
   }

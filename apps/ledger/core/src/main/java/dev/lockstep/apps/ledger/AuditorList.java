@@ -1,6 +1,7 @@
 package dev.lockstep.apps.ledger;
 
 import dev.lockstep.api.ManagedService;
+import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.ServiceWrapper;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,7 +24,10 @@ final class AuditorList {
   }
 
   /** Executes {@link Operation#SET_AUDITORS}, and returns its reply. */
-  byte[] set(byte[] command, ManagedService.Approvals approvals) {
+  byte[] set(byte[] command, MessageContext context, ManagedService.Approvals approvals) {
+    if (context.permissionsOrNull() != null) {
+      return ServiceWrapper.refusal("the access policy names the auditors; see 'lockstep grant'");
+    }
     LedgerAuditors next = LedgerAuditors.proposedBy(command).orElse(current);
     byte[] statement = next.statement();
     if (next.serial() != current.serial() + 1

@@ -36,7 +36,12 @@ public record Entry(
     /** The service executed a command. */
     CALL,
     /** A client had a hash recorded. The service saw nothing, and the result is empty. */
-    APPEND
+    APPEND,
+    /**
+     * The service asked who the caller of the call with the same context is, or what it may do. The
+     * command is that caller's enrolment, and the result is empty.
+     */
+    ENROLMENT
   }
 
   /** The group's time when the call was ordered. */

@@ -109,8 +109,7 @@ final class InnerService {
 
   /** Answers a declared read that was ordered. The service sees it as unordered. */
   byte[] orderedQuery(byte[] query, MessageContext at) {
-    MessageContext unordered =
-        new MessageContext(at.batch(), at.client(), at.session(), at.sequence(), -1);
+    MessageContext unordered = at.sameRead(at.permissionsOrNull());
     return guarded(at, () -> query(query, unordered), EMPTY);
   }
 

@@ -1,5 +1,6 @@
 package dev.lockstep.apps.ledger;
 
+import dev.lockstep.api.AccessControlled;
 import dev.lockstep.api.Attesting;
 import dev.lockstep.api.BatchExecutable;
 import dev.lockstep.api.DirectQueries;
@@ -7,6 +8,7 @@ import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Need;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.RequestVerifier;
@@ -55,10 +57,26 @@ public sealed class Ledger
         ServiceWarnings,
         ServiceHealth,
         DiskReserve,
+        AccessControlled,
         TimedService,
         AutoCloseable {
-  /** The parameter that names the clients who may read commands, or says {@code all}. */
+  /**
+   * The parameter that names the first clients with the right {@link #AUDIT}, or says {@code all}.
+   */
   public static final String AUDITORS = "ledger.auditors";
+
+  /** The right to read all commands. */
+  public static final String AUDIT = "audit";
+
+  /** The right to read all entries and get their receipts. */
+  public static final String RECEIPT = "receipt";
+
+  /** The right to commit at a notary, whose answer is a receipt. */
+  public static final String COMMIT = "commit";
+
+  /** An entry's hashes give a guessable command away, so a right on some keys is not enough. */
+  private static final List<Need> FOR_ENTRIES =
+      List.of(Need.all(RECEIPT).or(Need.all(Need.READ)).or(Need.all(AUDIT)).or(Need.all(COMMIT)));
 
   private final Executable service;
   private final Recoverable state;
@@ -118,6 +136,25 @@ public sealed class Ledger
   /** Whether bytes that a service's {@link RequestVerifier} sees are the append of a hash. */
   public static boolean isAppend(byte[] command) {
     return Operation.of(command) == Operation.APPEND;
+  }
+
+  /** Bytes that are no operation for this kind of call go to the service, which is asked then. */
+  @Override
+  public List<Need> needs(byte[] command, Kind kind) {
+    Operation operation = Operation.of(command);
+    if (operation == null || !operation.isCalledAs(kind)) {
+      return AccessControlled.of(service, command, kind);
+    }
+    return switch (operation) {
+      case CALL -> AccessControlled.of(service, Operation.argument(command), kind);
+      case APPEND ->
+          service instanceof Admission
+              ? AccessControlled.of(service, command, kind)
+              : kind.defaultNeeds();
+      case HEAD, TILE, FRONTIER -> FOR_ENTRIES;
+      case COMMANDS, AUDITORS -> List.of(Need.all(AUDIT));
+      case SIZE, COMPLETE, QUOTA, SET_QUOTA, SET_AUDITORS -> List.of();
+    };
   }
 
   @Override
@@ -196,12 +233,18 @@ public sealed class Ledger
       case TILE -> tile(Operation.number(query, 0), Operation.number(query, 1));
       case FRONTIER -> at(Operation.number(query, 0), Tree::frontierAt);
       case COMMANDS ->
-          DirectQueries.isFromPeer(context) || auditors.current().includes(context.client())
+          DirectQueries.isFromPeer(context) || isAuditor(context)
               ? journal.commands(Operation.number(query, 0), Operation.number(query, 1))
               : null;
       case COMPLETE -> new byte[] {(byte) (journal.hasAll(Operation.number(query, 0)) ? 1 : 0)};
       default -> null;
     };
+  }
+
+  private boolean isAuditor(MessageContext context) {
+    return context.permissionsOrNull() == null
+        ? auditors.current().includes(context.client())
+        : context.allows(Need.all(AUDIT));
   }
 
   private byte @Nullable [] tile(long level, long index) {

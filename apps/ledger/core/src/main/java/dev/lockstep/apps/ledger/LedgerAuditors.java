@@ -5,10 +5,12 @@ import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.protocol.view.AccessRule;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -18,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The clients that may read a ledger's commands. The parameter {@link Ledger#AUDITORS} names the
- * first ones, and under rules version 2 the managers change them.
+ * The clients that may read a ledger's commands in a group without an access policy. Under one, the
+ * right {@link Ledger#AUDIT} decides instead.
  *
  * @param serial how often the managers have changed them
  * @param everybody whether all clients are auditors; {@code clients} is empty then
@@ -29,7 +31,8 @@ public record LedgerAuditors(long serial, boolean everybody, SortedSet<UUID> cli
   /** More than a parameter can name. */
   public static final int MAX_CLIENTS = 16_384;
 
-  static LedgerAuditors initial(Map<String, String> parameters) {
+  /** Those that {@link Ledger#AUDITORS} names. */
+  public static LedgerAuditors initial(Map<String, String> parameters) {
     String named = parameters.get(Ledger.AUDITORS);
     SortedSet<UUID> clients = new TreeSet<>();
     if (named != null && !named.equals("all")) {
@@ -39,7 +42,7 @@ public record LedgerAuditors(long serial, boolean everybody, SortedSet<UUID> cli
     return new LedgerAuditors(0, "all".equals(named), clients);
   }
 
-  /** The current ones of the group with these parameters. */
+  /** Those of the group with these parameters. Under a policy it needs the right to audit. */
   public static LedgerAuditors read(ServiceProxy proxy, Map<String, String> parameters) {
     new LedgerClient(proxy).size(); // brings the proxy to the current view
     if (!ExecutionRule.MANAGED_LEDGER.holdsUnder(proxy.view().rulesVersion())) {
@@ -52,6 +55,16 @@ public record LedgerAuditors(long serial, boolean everybody, SortedSet<UUID> cli
       throw new InvocationException(
           InvocationException.Outcome.EXECUTED, "the group has no ledger");
     }
+  }
+
+  /** The access rules that give these the same right. */
+  public List<AccessRule> asRules() {
+    return everybody
+        ? List.of(AccessRule.of(AccessRule.EVERYBODY, Ledger.AUDIT))
+        : clients.stream()
+            .map(id -> AccessRule.client(id.getMostSignificantBits(), id.getLeastSignificantBits()))
+            .map(subject -> AccessRule.of(subject, Ledger.AUDIT))
+            .toList();
   }
 
   /** Whether this client may read commands. */
@@ -78,7 +91,7 @@ public record LedgerAuditors(long serial, boolean everybody, SortedSet<UUID> cli
   /**
    * Puts these in force.
    *
-   * @throws InvocationException if the group refuses
+   * @throws InvocationException if the group refuses, as one with an access policy does
    */
   public void submit(Invoker proxy, byte[] approval) {
     LedgerClient.number(

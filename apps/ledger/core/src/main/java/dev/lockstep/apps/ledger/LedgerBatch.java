@@ -3,6 +3,7 @@ package dev.lockstep.apps.ledger;
 import dev.lockstep.api.ExecutionRule;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Permissions;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.ServiceWrapper;
 import dev.lockstep.protocol.bytes.Bytes;
@@ -71,7 +72,7 @@ final class LedgerBatch {
     } else if (operation == Operation.AUDITORS) {
       answer(() -> auditors.current().encode());
     } else if (operation == Operation.SET_AUDITORS) {
-      answer(() -> auditors.set(bytes, approvals));
+      answer(() -> auditors.set(bytes, context, approvals));
     } else if (operation == Operation.APPEND) {
       if (isAdmitted(bytes, context)) {
         append(Operation.argument(bytes), context);
@@ -148,7 +149,27 @@ final class LedgerBatch {
         group.stream().map(Call::context).toList(),
         outboxes,
         (result, i) -> addEntry(Entry.Kind.CALL, group.get(i), result));
+    group.forEach(call -> recordEnrolment(call.context));
     group.clear();
+  }
+
+  /** An audit needs it to repeat the call, so it is made even beyond the quota. */
+  private void recordEnrolment(MessageContext context) {
+    Permissions caller = context.permissionsOrNull();
+    if (caller == null || !context.wasEnrolmentRead()) {
+      return;
+    }
+    byte[] encoded = Enrolments.encode(caller.enrolment());
+    entries.add(
+        new Entry(
+                Entry.Kind.ENROLMENT,
+                context,
+                offset(),
+                encoded.length,
+                new Bytes(Merkle.sha256(encoded)),
+                new Bytes(Merkle.sha256(EMPTY)))
+            .encode());
+    archived.writeBytes(encoded);
   }
 
   private void addEntry(Entry.Kind kind, Call call, byte[] result) {

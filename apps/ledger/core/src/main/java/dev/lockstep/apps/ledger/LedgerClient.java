@@ -181,7 +181,7 @@ public final class LedgerClient implements Invoker {
   public Optional<byte[]> command(Entry entry) {
     synchronized (commands) {
       try {
-        return entry.kind() == Entry.Kind.CALL
+        return entry.kind() != Entry.Kind.APPEND
             ? Optional.of(commands.commands(List.of(entry)))
             : Optional.empty();
       } catch (UncheckedIOException notGiven) {

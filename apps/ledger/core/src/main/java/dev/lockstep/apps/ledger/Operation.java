@@ -1,5 +1,6 @@
 package dev.lockstep.apps.ledger;
 
+import dev.lockstep.api.AccessControlled;
 import dev.lockstep.api.ExecutionRule;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -35,7 +36,10 @@ enum Operation {
   SET_QUOTA(-1),
   /** Ordered. Replies with the encoded {@link LedgerAuditors}. */
   AUDITORS(0),
-  /** Ordered; the next auditors, and the managers' approval of the bytes so far. */
+  /**
+   * Ordered, without an access policy; the next auditors, and the managers' approval of the bytes
+   * so far.
+   */
   SET_AUDITORS(-1);
 
   /** In place of an index, for a read that made no entry. */
@@ -72,6 +76,17 @@ enum Operation {
             && (found == AUDITORS || found == SET_AUDITORS)
         ? null
         : found;
+  }
+
+  /** Whether the ledger itself answers it in such a call. */
+  boolean isCalledAs(AccessControlled.Kind kind) {
+    return switch (this) {
+      case CALL, SIZE, QUOTA ->
+          kind == AccessControlled.Kind.ORDERED || kind == AccessControlled.Kind.UNORDERED;
+      case APPEND, SET_QUOTA, AUDITORS, SET_AUDITORS -> kind == AccessControlled.Kind.ORDERED;
+      case TILE, FRONTIER, COMMANDS, COMPLETE -> kind == AccessControlled.Kind.DIRECT;
+      case HEAD -> kind == AccessControlled.Kind.ATTESTATION;
+    };
   }
 
   static byte[] argument(byte[] bytes) {

@@ -20,7 +20,10 @@ public sealed interface NotaryChange {
   /** What the managers sign. */
   byte[] statement();
 
-  /** Replaces the quota and the clients. A client that stays listed keeps what it has used. */
+  /**
+   * Replaces the quotas. A client that stays listed keeps what it has used. Under an access policy
+   * the list gives and takes no right; {@code lockstep grant} does.
+   */
   record Limits(long serial, NotaryParameters limits) implements NotaryChange {
     @Override
     public byte[] statement() {

@@ -1,10 +1,13 @@
 package dev.lockstep.apps.ledger.notary;
 
 import dev.lockstep.apps.ledger.ClientIds;
+import dev.lockstep.apps.ledger.Ledger;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.protocol.view.AccessRule;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,7 +18,8 @@ import org.jspecify.annotations.NullMarked;
  * The notary's limits, which its parameters set first. A commit counts its inputs against the
  * quotas, and at least 1.
  *
- * @param clients who may commit, each with a quota; empty if everybody may
+ * @param clients those with a quota of their own. In a group without an access policy only they may
+ *     commit, unless there are none
  */
 @NullMarked
 public record NotaryParameters(long states, SortedMap<UUID, Long> clients) {
@@ -60,6 +64,16 @@ public record NotaryParameters(long states, SortedMap<UUID, Long> clients) {
       }
     }
     return new NotaryParameters(states, Collections.unmodifiableSortedMap(clients));
+  }
+
+  /** The access rules that let the listed clients commit, or this subject if there are none. */
+  public List<AccessRule> asRules(String unlessListed) {
+    return clients.isEmpty()
+        ? List.of(AccessRule.of(unlessListed, Ledger.COMMIT))
+        : clients.keySet().stream()
+            .map(id -> AccessRule.client(id.getMostSignificantBits(), id.getLeastSignificantBits()))
+            .map(subject -> AccessRule.of(subject, Ledger.COMMIT))
+            .toList();
   }
 
   boolean mayCommit(UUID client) {

@@ -1,9 +1,11 @@
 package dev.lockstep.apps.ledger.notary;
 
+import dev.lockstep.api.AccessControlled;
 import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.ExecutionRule;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Need;
 import dev.lockstep.api.RequestVerifier;
 import dev.lockstep.api.Service;
 import dev.lockstep.api.ServiceCondition;
@@ -41,6 +43,7 @@ public final class NotaryService
         RequestVerifier,
         ReadOnlyCommands,
         Admission,
+        AccessControlled,
         ManagedService,
         StateSize,
         ServiceWarnings,
@@ -50,6 +53,7 @@ public final class NotaryService
   public static final int BYTES_PER_STATE =
       NotaryService.TRANSACTION_BYTES + NotaryService.STATE_BYTES;
 
+  private static final Need MAY_COMMIT = Need.all(Ledger.COMMIT);
   private static final int VERSION = 1;
 
   /** Has what the managers have changed. It is written from their first change on. */
@@ -126,6 +130,23 @@ public final class NotaryService
   }
 
   @Override
+  public List<Need> needs(byte[] command, Kind kind) {
+    if (is(NotaryWire.Request.CHANGE, command) || is(NotaryWire.Request.IMPORT, command)) {
+      return List.of(); // the managers' approval decides
+    } else if (!isRead(command)) {
+      return List.of(MAY_COMMIT);
+    }
+    return is(NotaryWire.Request.STATUS, command) || is(NotaryWire.Request.PERMISSION, command)
+        ? List.of()
+        : List.of(Need.all(Need.READ).or(MAY_COMMIT));
+  }
+
+  /** Under an access policy the replica has checked, and asking again would cost an entry. */
+  private boolean isUnlisted(MessageContext context) {
+    return context.permissionsOrNull() == null && !quotas.mayCommit(context.client());
+  }
+
+  @Override
   public boolean isRead(byte[] command) {
     return command.length >= 2
         && command.length <= 2 + StateRef.BYTES
@@ -154,7 +175,7 @@ public final class NotaryService
           : "the notary stays as it is: the managers did not approve the change, or another one came first";
     } else if (is(NotaryWire.Request.IMPORT, command)) {
       return isAwaited(command, context) ? null : "the notary does not await these commits";
-    } else if (!quotas.mayCommit(context.client())) {
+    } else if (isUnlisted(context)) {
       return "this client may not commit or append; 'lockstep notary limits' shows who may";
     }
     return is(NotaryWire.Request.COMMIT, command) && hold.holds(context.instance()) ? HELD : null;
@@ -244,7 +265,7 @@ public final class NotaryService
               case CONSUMER -> consumer(StateRef.decode(in));
               case COMMIT_TIME -> commitTime(in.digest());
               default ->
-                  (quotas.mayCommit(context.client())
+                  (!isUnlisted(context) && context.allows(MAY_COMMIT)
                           ? NotaryWire.Status.FOUND
                           : NotaryWire.Status.FORBIDDEN)
                       .alone();
@@ -262,7 +283,7 @@ public final class NotaryService
   }
 
   private byte[] commit(Transaction transaction, Digest content, MessageContext context) {
-    if (!quotas.mayCommit(context.client()) || hold.holds(context.instance())) {
+    if (isUnlisted(context) || hold.holds(context.instance())) {
       return NotaryWire.Status.FORBIDDEN.alone();
     }
     Digest id = transaction.id().value();

@@ -3,10 +3,14 @@ package dev.lockstep.apps.ledger.notary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.api.AccessControlled;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.RequestVerifier;
 import dev.lockstep.apps.ledger.Ledger;
 import dev.lockstep.apps.ledger.LedgerClient;
+import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.protocol.view.Access;
+import dev.lockstep.testkit.AccessTable;
 import dev.lockstep.testkit.LocalCluster;
 import dev.lockstep.testkit.TestHost;
 import java.util.Arrays;
@@ -24,12 +28,11 @@ class NotaryAccessTest {
       new Transaction(NotaryRulesTest.id(1), List.of(STATE), List.of(), TimeWindow.ALWAYS);
 
   @Test
-  void anUnlistedClientCanReadButCannotGrowTheLedger() {
+  void aClientWithoutTheRightCanReadButCannotGrowTheLedger() {
     try (LocalCluster<Ledger> cluster =
         LocalCluster.<Ledger>hosting(1, 0, host -> Ledger.around(host, new NotaryService(host)))
-            .parameter(NotaryParameters.CLIENTS, "c1-1")
             .start()) {
-      LedgerClient ledger = new LedgerClient(cluster.client());
+      LedgerClient ledger = new LedgerClient(cluster.enrol("bob", Access.WRITER));
       NotaryClient notary = new NotaryClient(ledger);
       assertThat(notary.commit(SPEND)).isInstanceOf(Outcome.Forbidden.class);
       assertThatThrownBy(() -> ledger.call(new byte[1000])).isInstanceOf(InvocationException.class);
@@ -41,6 +44,40 @@ class NotaryAccessTest {
           .isEqualTo(NotaryWire.Status.NOT_FOUND.alone());
       assertThatThrownBy(() -> ledger.call(read)).hasMessageContaining("makes no entry");
       assertThat(ledger.size()).isZero();
+    }
+  }
+
+  @Test
+  void eachRoleMayDoOnlyItsOwn() {
+    try (LocalCluster<Ledger> cluster =
+        LocalCluster.<Ledger>hosting(1, 0, host -> Ledger.around(host, new NotaryService(host)))
+            .parameter(NotaryParameters.CLIENTS, "c1-1")
+            .start()) {
+      LedgerClient ledger = new LedgerClient(cluster.client());
+      NotaryClient notary = new NotaryClient(ledger);
+      AccessTable<NotaryWire.Request> table =
+          new AccessTable<>(cluster, () -> List.of(ledger.size(), notary.status()));
+      for (NotaryWire.Request request : NotaryWire.Request.values()) {
+        Encoder start = request.start();
+        byte[] command =
+            switch (request) {
+              case COMMIT -> SPEND.command();
+              case CONSUMER -> STATE.encodeTo(start).toByteArray();
+              case COMMIT_TIME -> start.digest(SPEND.id().value()).toByteArray();
+              case PERMISSION, STATUS -> start.toByteArray();
+              case CHANGE, IMPORT -> start.raw(new byte[100]).toByteArray();
+            };
+        String[] roles =
+            switch (request) {
+              case COMMIT -> new String[0];
+              case CONSUMER, COMMIT_TIME -> new String[] {"writer", "reader"};
+              case PERMISSION, STATUS, CHANGE, IMPORT ->
+                  new String[] {"writer", "reader", "monitor"};
+            };
+        table.check(request, AccessControlled.Kind.ORDERED, command, roles);
+      }
+      assertThat(ledger.size()).as("only the admin's commit made an entry").isOne();
+      assertThat(notary.consumed(STATE)).as("the earlier list decides nothing").isPresent();
     }
   }
 
