@@ -1,14 +1,18 @@
 package dev.lockstep.cli.contract;
 
+import dev.lockstep.apps.contract.ContractClient;
 import dev.lockstep.apps.contract.ContractLimits;
 import dev.lockstep.apps.contract.ContractParameters;
 import dev.lockstep.apps.contract.ContractService;
-import dev.lockstep.apps.contract.Deployers;
 import dev.lockstep.cli.Application;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.ManagerCommand;
 import dev.lockstep.cli.web.ServedGroup;
 import dev.lockstep.http.Route;
+import dev.lockstep.launch.GroupSession;
+import dev.lockstep.protocol.view.AccessRule;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,9 +64,14 @@ public final class ContractApplication implements Application, GroupExtension {
 
   @Override
   public Optional<ManagerCommand> managerCommand(byte[] statement) {
-    return Deployers.proposedBy(statement)
-        .<ManagerCommand>map(DeployersCommand.SetDeployers::new)
-        .or(() -> ContractLimits.proposedBy(statement).map(LimitsCommand.SetLimits::new));
+    return ContractLimits.proposedBy(statement).map(LimitsCommand.SetLimits::new);
+  }
+
+  @Override
+  public List<AccessRule> presentRights(GroupSession group) throws IOException {
+    List<AccessRule> rules = new ArrayList<>(GroupExtension.super.presentRights(group));
+    rules.addAll(DeployersCommand.asRules(new ContractClient(group.proxy()).deployers()));
+    return rules;
   }
 
   @Override
@@ -72,7 +81,6 @@ public final class ContractApplication implements Application, GroupExtension {
 
   @Override
   public List<String> restoreWarnings() {
-    return List.of(
-        "The deployers and the limits go back to those of the backup; check 'lockstep contract deployers'.");
+    return List.of("The limits go back to those of the backup; check 'lockstep contract limits'.");
   }
 }

@@ -2,19 +2,21 @@ package dev.lockstep.cli.contract;
 
 import dev.lockstep.apps.contract.ContractClient;
 import dev.lockstep.apps.contract.ContractParameters;
+import dev.lockstep.apps.contract.ContractService;
 import dev.lockstep.apps.contract.Deployers;
 import dev.lockstep.cli.ApplicationArgument;
-import dev.lockstep.cli.CommandFailure;
-import dev.lockstep.cli.ManagerCommand;
+import dev.lockstep.cli.access.RightHolders;
 import dev.lockstep.cli.managers.ApprovalOptions;
 import dev.lockstep.cli.options.ClientNames;
 import dev.lockstep.cli.options.ReportOption;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.protocol.view.Access;
+import dev.lockstep.protocol.view.AccessRule;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
@@ -25,35 +27,17 @@ import picocli.CommandLine.Option;
 @Command(
     name = "deployers",
     description =
-        "Show the clients that may store code, or change them with the managers' approval.",
+        "Show who has the right 'deploy', to store code, or change that with the managers' approval.",
     mixinStandardHelpOptions = true)
 @NullMarked
 final class DeployersCommand extends ApplicationArgument implements Callable<Integer> {
-  record SetDeployers(Deployers next) implements ManagerCommand {
-    @Override
-    public byte[] statement() {
-      return next.statement();
-    }
+  private static final RightHolders DEPLOYERS = new RightHolders(ContractService.DEPLOY);
 
-    @Override
-    public List<String> describe() {
-      return next.clients().isEmpty()
-          ? List.of("nobody may store code")
-          : next.clients().stream()
-              .map(each -> ClientNames.show(each) + " may store code")
-              .toList();
-    }
-
-    @Override
-    public void submit(ServiceProxy proxy, byte[] approval) {
-      if (!new ContractClient(proxy).setDeployers(next, approval)) {
-        throw new CommandFailure(
-            "the group refused the deployers: they or the managers have changed meanwhile");
-      }
-    }
-  }
-
-  @Option(names = "--add", paramLabel = "CLIENT", split = ",", description = ClientNames.HELP)
+  @Option(
+      names = "--add",
+      paramLabel = "CLIENT",
+      split = ",",
+      description = ClientNames.HELP + " Or role:NAME.")
   private List<String> added = new ArrayList<>();
 
   @Option(
@@ -69,30 +53,33 @@ final class DeployersCommand extends ApplicationArgument implements Callable<Int
 
   @Override
   public Integer call() throws IOException {
-    PrintWriter out = report.text();
-    try (ServiceProxy proxy = connect(open(ContractParameters.MARK, ContractCommand.INIT))) {
-      Deployers now = new ContractClient(proxy).deployers();
-      if (!added.isEmpty() || !removed.isEmpty()) {
-        now = now.next(changed(now.clients()));
-        if (!approval.carryOut(directory(), proxy, new SetDeployers(now), out)) {
-          return report.result("pending", true);
-        }
-      }
-      new SetDeployers(now).describe().forEach(line -> report.say("%s", line));
-      return report.result("deployers", now.clients().stream().map(ClientNames::show).toList());
+    ClientDirectory client = open(ContractParameters.MARK, ContractCommand.INIT);
+    Optional<List<AccessRule>> rules =
+        added.isEmpty() && removed.isEmpty() ? Optional.of(present(client)) : change();
+    if (rules.isEmpty()) {
+      return report.result("pending", true);
+    }
+    List<String> subjects = DEPLOYERS.among(rules.get());
+    (subjects.isEmpty() ? List.of("nobody") : subjects)
+        .forEach(each -> report.say("%s may store code", RightHolders.shown(each)));
+    return report.result("deployers", RightHolders.clients(subjects), "subjects", subjects);
+  }
+
+  private List<AccessRule> present(ClientDirectory client) {
+    try (ServiceProxy proxy = connect(client)) {
+      Deployers listed = new ContractClient(proxy).deployers();
+      return proxy.view().access().map(Access::rules).orElse(asRules(listed));
     }
   }
 
-  private List<UUID> changed(List<UUID> before) throws IOException {
-    List<UUID> clients = new ArrayList<>(before);
-    for (String name : removed) {
-      if (!clients.remove(ClientNames.identity(directory(), name))) {
-        throw new CommandFailure(name + " is not a deployer");
-      }
-    }
-    for (String name : added) {
-      clients.add(ClientNames.identity(directory(), name));
-    }
-    return clients;
+  static List<AccessRule> asRules(Deployers listed) {
+    return listed.clients().stream().map(RightHolders::subject).map(DEPLOYERS::rule).toList();
+  }
+
+  private Optional<List<AccessRule>> change() throws IOException {
+    List<String> adding = RightHolders.subjects(directory(), added);
+    List<String> removing = RightHolders.subjects(directory(), removed);
+    return RightHolders.carryOut(
+        this, approval, report.text(), access -> DEPLOYERS.change(access, adding, removing));
   }
 }

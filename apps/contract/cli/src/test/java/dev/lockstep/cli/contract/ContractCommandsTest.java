@@ -50,11 +50,14 @@ class ContractCommandsTest extends GroupTest {
   @Test
   void aTokenWithReceiptsAndEachMistakeInOneLine() throws IOException {
     start("--replicas 1 --ledger --parameter ledger.auditors=all");
-    assertThat(group.refused("contract store @g " + EXAMPLES.resolve("token.wasm")))
-        .contains("contract deployers");
-    group.ok("contract deployers @g --add client --propose @p");
-    assertThat(group.approve("@g", "@p")).contains("may store code");
+    group.ok("client-cert @g bob --role writer");
+    String store = "contract store @g/client-bob " + EXAMPLES.resolve("token.wasm");
+    assertThat(group.refused(store)).contains("lockstep grant", "deploy");
+    group.ok("contract deployers @g --add bob --propose @p");
+    assertThat(group.approve("@g", "@p")).contains("deploy");
     group.ok("view @g submit @p");
+    group.ok(store);
+    assertThat(group.json("contract deployers @g").get("deployers")).hasSize(1);
     String token = deploy("token", "{\"supply\":10}");
 
     group.ok("contract execute @g " + token + " " + transfer("c1-2", 3) + " --receipt @receipt");

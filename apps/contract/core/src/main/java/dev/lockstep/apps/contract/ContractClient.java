@@ -158,7 +158,11 @@ public final class ContractClient {
         new Remote.Call<>(command(Operation.GET_DEPLOYERS).toByteArray(), false, Deployers::read));
   }
 
-  /** Returns false if the approval is not valid, or the list is not the {@link Deployers#next}. */
+  /**
+   * Returns false if the approval is not valid, or the list is not the {@link Deployers#next}.
+   *
+   * @throws ServiceException in a group with an access policy, which {@code lockstep grant} changes
+   */
   public boolean setDeployers(Deployers next, byte[] approval) {
     return remote.call(
         new Remote.Call<>(next.command().bytes(approval).toByteArray(), true, ByteReader::flag));

@@ -2,6 +2,7 @@ package dev.lockstep.apps.contract;
 
 import dev.lockstep.api.ClientIdentity;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Need;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.SortedStore;
@@ -32,6 +33,9 @@ public final class ContractService extends StoredQuotaService
 
   /** The longest message for a contract. */
   public static final int MAX_MESSAGE_BYTES = 1 << 20;
+
+  /** The right to store code. */
+  public static final String DEPLOY = "deploy";
 
   private static final int MAX_MESSAGE_BYTES_BEFORE_3 = 256 << 10;
 
@@ -99,6 +103,20 @@ public final class ContractService extends StoredQuotaService
     return rules(context).followsWasmd() ? MAX_MESSAGE_BYTES : MAX_MESSAGE_BYTES_BEFORE_3;
   }
 
+  /** A contract can call any other, so no need is narrower than all keys. */
+  @Override
+  protected List<Need> needs(int operation, ByteReader fields, Kind kind) {
+    if (operation >= Operation.values().length) {
+      return kind.defaultNeeds();
+    }
+    return switch (Operation.values()[operation]) {
+      case STORE -> List.of(Need.all(DEPLOY));
+      case INSTANTIATE, EXECUTE, SEND -> List.of(Need.all(Need.WRITE));
+      case QUERY, ASK, CONTRACTS, CODES, MODULE, IS_KNOWN -> List.of(Need.all(Need.READ));
+      case GET_DEPLOYERS, SET_DEPLOYERS, GET_LIMITS, SET_LIMITS -> List.of();
+    };
+  }
+
   @Override
   protected void execute(int number, ByteReader command, MessageContext context, ByteWriter reply)
       throws RefusedException {
@@ -117,7 +135,7 @@ public final class ContractService extends StoredQuotaService
         command.end();
         deployers().writeTo(reply);
       }
-      case SET_DEPLOYERS -> reply.flag(setDeployers(command));
+      case SET_DEPLOYERS -> reply.flag(setDeployers(command, context));
       case SEND -> {
         ContractMessage message = ContractMessage.read(command, messageBytes(context));
         long limit = command.i64();
@@ -156,7 +174,11 @@ public final class ContractService extends StoredQuotaService
     return stored == null ? Deployers.NONE : Deployers.read(new ByteReader(stored));
   }
 
-  private boolean setDeployers(ByteReader command) throws RefusedException {
+  private boolean setDeployers(ByteReader command, MessageContext context) throws RefusedException {
+    if (context.permissionsOrNull() != null) {
+      throw new RefusedException(
+          Status.MALFORMED, "The access policy names the deployers; see 'lockstep grant'.");
+    }
     Deployers next = Deployers.read(command);
     byte[] approval = command.bytes(MAX_APPROVAL_BYTES);
     command.end();
@@ -190,7 +212,7 @@ public final class ContractService extends StoredQuotaService
   private Result store(ByteReader command, MessageContext context) throws RefusedException {
     byte[] code = command.bytes(rules(context).moduleBytes());
     command.end();
-    if (!deployers().clients().contains(context.client())) {
+    if (context.permissionsOrNull() == null && !deployers().clients().contains(context.client())) {
       return Result.failure(
           Result.Kind.FORBIDDEN, "the managers have not named this client as a deployer");
     }

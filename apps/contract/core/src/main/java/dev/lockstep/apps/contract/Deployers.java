@@ -6,12 +6,12 @@ import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.services.command.Remote;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The clients that may store code, as the managers have named them.
+ * The clients that may store code in a group without an access policy. Under one, the right {@link
+ * ContractService#DEPLOY} decides instead.
  *
  * @param serial how often they were set, which keeps an old approval from being used again
  */
@@ -32,18 +32,6 @@ public record Deployers(long serial, List<UUID> clients) {
   /** What the managers sign to set this list. */
   public byte[] statement() {
     return command().toByteArray();
-  }
-
-  /** Empty unless the bytes are a {@link #statement}. */
-  public static Optional<Deployers> proposedBy(byte[] statement) {
-    try {
-      ByteReader in = new ByteReader(statement);
-      return in.u8() == Operation.FORMAT && in.u8() == Operation.SET_DEPLOYERS.ordinal()
-          ? Optional.of(read(in))
-          : Optional.empty();
-    } catch (RefusedException e) {
-      return Optional.empty();
-    }
   }
 
   ByteWriter command() {

@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.apps.contract.ContractClient;
 import dev.lockstep.apps.contract.ContractService;
-import dev.lockstep.apps.contract.Deployers;
 import dev.lockstep.client.ServiceProxy;
-import dev.lockstep.config.ManagerApprovals;
 import dev.lockstep.report.Spread;
 import dev.lockstep.testkit.LocalCluster;
 import java.io.IOException;
@@ -125,11 +123,6 @@ final class ContractCost {
             .start()) {
       ServiceProxy proxy = cluster.client();
       ContractClient client = new ContractClient(proxy);
-      Deployers one = client.deployers().next(List.of(proxy.id()));
-      client.setDeployers(
-          one,
-          new ManagerApprovals(cluster.config(), proxy.view())
-              .extend(one.statement(), new byte[0], cluster.managerKeys()));
       String address =
           client.instantiate(client.store(module("token")).name(), SUPPLY, Gas.MAX).name();
       Callable<Double> caller =
