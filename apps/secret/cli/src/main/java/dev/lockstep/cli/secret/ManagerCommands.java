@@ -4,18 +4,23 @@ import dev.lockstep.apps.secret.CreationRules;
 import dev.lockstep.apps.secret.SecretClient;
 import dev.lockstep.apps.secret.SecretDecision;
 import dev.lockstep.apps.secret.SecretException;
+import dev.lockstep.apps.secret.SecretService;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.ManagerCommand;
+import dev.lockstep.cli.access.RightHolders;
 import dev.lockstep.cli.managers.ApprovalOptions;
 import dev.lockstep.cli.options.ClientNames;
 import dev.lockstep.cli.options.ReportOption;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.protocol.view.Access;
+import dev.lockstep.protocol.view.AccessRule;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -49,7 +54,7 @@ final class ManagerCommands {
                     + " of "
                     + name
                     + " is deleted from the store, and its name is free";
-            case RESERVE -> rule(name, decision.clients());
+            case RESERVE -> rule(name, names(decision.clients()));
             case RELEASE -> "names that start with '" + name + "' have no rule of their own";
           });
     }
@@ -73,8 +78,8 @@ final class ManagerCommands {
         : clients.stream().map(ClientNames::show).collect(Collectors.joining(", "));
   }
 
-  private static String rule(String prefix, List<UUID> clients) {
-    return "names that start with '" + prefix + "' may be created by " + names(clients);
+  private static String rule(String prefix, String creators) {
+    return "names that start with '" + prefix + "' may be created by " + creators;
   }
 
   private static CreationRules rules(SecretClient secrets) {
@@ -143,7 +148,7 @@ final class ManagerCommands {
       name = "creators",
       description = {
         "Show who may create which names, or change that with the managers' approval.",
-        "The longest matching prefix decides. Anybody may create a name that no prefix matches."
+        "It edits the right 'create' of the access policy. A rule for a shorter prefix counts too."
       })
   static final class Creators extends StoreCommand {
     @Parameters(
@@ -153,7 +158,11 @@ final class ManagerCommands {
         description = "The start of the names, like db/. An empty one matches all names.")
     private @Nullable String prefix;
 
-    @Option(names = "--add", paramLabel = "CLIENT", split = ",", description = ClientNames.HELP)
+    @Option(
+        names = "--add",
+        paramLabel = "CLIENT",
+        split = ",",
+        description = ClientNames.HELP + " Or role:NAME, or everybody.")
     private List<String> added = new ArrayList<>();
 
     @Option(
@@ -163,7 +172,9 @@ final class ManagerCommands {
         description = "As for --add. Its secrets stay.")
     private List<String> removed = new ArrayList<>();
 
-    @Option(names = "--clear", description = "Remove the prefix's rule.")
+    @Option(
+        names = "--clear",
+        description = "Take the right from all who have it for exactly this prefix.")
     private boolean clears;
 
     @Mixin private ApprovalOptions approval;
@@ -176,42 +187,60 @@ final class ManagerCommands {
       if (prefix == null ? edits || clears : edits == clears) {
         throw new IOException("a change needs a PREFIX, and either --add or --remove, or --clear");
       }
-      if (prefix != null
-          && !approval.carryOut(
-              directory(), proxy, new Decide(change(rules(secrets), prefix)), report.text())) {
+      CreationRules listed = rules(secrets);
+      Optional<List<AccessRule>> now =
+          prefix == null ? proxy.view().access().map(Access::rules) : change(prefix);
+      if (now.isPresent()) {
+        show(now.get());
+      } else if (prefix == null) {
+        showWithoutPolicy(listed);
+      } else {
         report.result("pending", true);
-        return;
       }
+    }
+
+    private Optional<List<AccessRule>> change(String start) throws IOException {
+      RightHolders creators = CreationRights.under(start);
+      List<String> adding = RightHolders.subjects(directory(), added);
+      List<String> removing = RightHolders.subjects(directory(), removed);
+      return RightHolders.carryOut(
+          this,
+          approval,
+          report.text(),
+          access -> creators.change(access, adding, clears ? creators.listedIn(access) : removing));
+    }
+
+    private void show(List<AccessRule> rules) {
       Map<String, List<String>> shown = new TreeMap<>();
-      rules(secrets)
+      for (AccessRule rule : rules) {
+        if (rule.gives(SecretService.CREATE)) {
+          shown
+              .computeIfAbsent(AccessRule.escaped(rule.prefix().array()), any -> new ArrayList<>())
+              .add(RightHolders.shown(rule.subject()));
+        }
+      }
+      shown.forEach(
+          (start, subjects) -> report.say("%s", rule(start, String.join(", ", subjects))));
+      if (prefix != null
+          && CreationRights.under(prefix).among(rules).contains(AccessRule.EVERYBODY)) {
+        report.say("WARNING: a rule lets everybody create names that start with '%s'.", prefix);
+      }
+      report.result("creators", shown);
+    }
+
+    private void showWithoutPolicy(CreationRules listed) {
+      Map<String, List<String>> shown = new TreeMap<>();
+      listed
           .creators()
           .forEach(
               (each, clients) -> {
-                report.say("%s", rule(each, clients));
+                report.say("%s", rule(each, names(clients)));
                 shown.put(each, clients.stream().map(ClientNames::show).toList());
               });
       if (!shown.containsKey("")) {
         report.say("anybody may create %s names", shown.isEmpty() ? "all" : "other");
       }
       report.result("creators", shown);
-    }
-
-    private SecretDecision change(CreationRules now, String start) throws IOException {
-      List<UUID> clients = new ArrayList<>(now.creators().getOrDefault(start, List.of()));
-      for (String name : removed) {
-        if (!clients.remove(ClientNames.identity(directory(), name))) {
-          throw new CommandFailure(name + " is not listed for this prefix");
-        }
-      }
-      for (String name : added) {
-        clients.add(ClientNames.identity(directory(), name));
-      }
-      return new SecretDecision(
-          now.serial() + 1,
-          clears ? SecretDecision.Kind.RELEASE : SecretDecision.Kind.RESERVE,
-          start,
-          0,
-          clears ? List.of() : clients);
     }
   }
 }

@@ -1,5 +1,7 @@
 package dev.lockstep.cli.secret;
 
+import dev.lockstep.api.Need;
+import dev.lockstep.apps.secret.CreationRules;
 import dev.lockstep.apps.secret.Recovery;
 import dev.lockstep.apps.secret.Resumption;
 import dev.lockstep.apps.secret.SecretClient;
@@ -13,12 +15,17 @@ import dev.lockstep.cli.cluster.Loss;
 import dev.lockstep.cli.web.ServedGroup;
 import dev.lockstep.http.Route;
 import dev.lockstep.launch.GroupSession;
+import dev.lockstep.protocol.view.Access;
+import dev.lockstep.protocol.view.AccessRule;
+import dev.lockstep.protocol.view.Organisation;
 import dev.lockstep.protocol.view.ViewChange;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
 /** Adds {@code lockstep secret}, and makes the core commands run and guard its groups. */
@@ -98,6 +105,33 @@ public final class SecretApplication implements Application, GroupExtension {
     return Resumption.proposedBy(statement)
         .<ManagerCommand>map(ResumeCommand.Resume::new)
         .or(() -> SecretDecision.proposedBy(statement).map(ManagerCommands.Decide::new));
+  }
+
+  /** Owners list the secrets to reshare them, and managers before they change the members. */
+  @Override
+  public List<AccessRule> foundingRules(Map<String, String> parameters) {
+    return List.of(
+        AccessRule.of(AccessRule.role(Access.WRITER), SecretService.LIST),
+        AccessRule.of(AccessRule.role(Organisation.OWNER), SecretService.LIST));
+  }
+
+  @Override
+  public List<AccessRule> presentRights(GroupSession group) {
+    CreationRights creators =
+        new CreationRights(
+            new SecretClient(group.proxy(), Duration.ZERO)
+                .creationRules()
+                .<Map<String, List<UUID>>>map(CreationRules::creators)
+                .orElse(Map.of()));
+    for (AccessRule rule : creators.dropped()) {
+      group.say(
+          "WARNING: the rule for %s is not kept, because it would open a reserved prefix. Give other prefixes with 'lockstep secret creators'.",
+          rule);
+    }
+    List<AccessRule> rules = new ArrayList<>(foundingRules(Map.of()));
+    rules.add(AccessRule.of(AccessRule.EVERYBODY, Need.READ, Need.WRITE, SecretService.LIST));
+    rules.addAll(creators.kept());
+    return rules;
   }
 
   @Override

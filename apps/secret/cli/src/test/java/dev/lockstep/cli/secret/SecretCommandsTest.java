@@ -38,7 +38,7 @@ class SecretCommandsTest extends GroupTest {
     assertThat(group.path("h")).doesNotExist();
     assertThat(group.refused("secret init @h --no-tls")).contains("TLS");
     start("");
-    group.ok("client-cert @g bob");
+    group.ok("client-cert @g bob --role writer");
     assertThat(group.ok("secret put @g db/root @value --reader bob")).contains("4 of 4 members");
     assertThat(get("@g/client-bob")).isEqualTo(VALUE);
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(group.path("read1"))))

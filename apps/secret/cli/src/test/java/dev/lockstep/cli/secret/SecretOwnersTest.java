@@ -33,7 +33,7 @@ class SecretOwnersTest extends GroupTest {
     group.ok("secret init @g --base-port " + group.basePort() + options);
     replicas = new EmbeddedReplicas(group);
     replicas.follow();
-    group.ok("client-cert @g leaver");
+    group.ok("client-cert @g leaver --role admin");
     Files.writeString(group.path("value"), "hunter2");
     group.ok("secret put @g/client-leaver db/root @value --reader client");
   }
@@ -63,7 +63,8 @@ class SecretOwnersTest extends GroupTest {
     assertThat(group.refused("secret reshare @g db/root --threshold 1")).contains("at least 2");
     assertThat(group.ok("secret history @g db/root"))
         .containsSubsequence("promote", "refused-read", "reshare");
-    group.ok("secret creators @g db/ --add client");
+    assertThat(group.ok("secret creators @g db/ --add client")).contains("WARNING");
+    group.ok("grant @g everybody read,write,list --only");
     group.ok("secret discard @g db/root");
     assertThat(group.refused("secret put @g/client-stranger db/root @value"))
         .contains("have not let this client create");

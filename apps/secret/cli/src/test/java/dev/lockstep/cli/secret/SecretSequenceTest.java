@@ -94,7 +94,7 @@ class SecretSequenceTest extends GroupTest {
 
   private String client() {
     String name = fresh();
-    group.ok("client-cert @g " + name);
+    group.ok("client-cert @g " + name + " --role admin");
     return name;
   }
 

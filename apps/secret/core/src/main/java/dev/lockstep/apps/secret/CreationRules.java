@@ -11,8 +11,9 @@ import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Who may create which names. The longest prefix that a name has decides, and anybody may create a
- * name that has none.
+ * Who may create which names in a group without an access policy. The longest prefix that a name
+ * has decides, and anybody may create a name that has none. Under a policy, the right {@link
+ * SecretService#CREATE} decides instead.
  *
  * @param serial how many {@link SecretDecision}s the managers have made
  */

@@ -302,7 +302,10 @@ public final class SecretClient {
     return all;
   }
 
-  /** Who may create which names; empty while the group runs version 1 of the service. */
+  /**
+   * Who may create which names without an access policy; empty while the group runs version 1 of
+   * the service.
+   */
   public Optional<CreationRules> creationRules() {
     quota().usage();
     return has(Operation.RULES)

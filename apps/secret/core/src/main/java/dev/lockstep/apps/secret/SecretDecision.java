@@ -26,9 +26,9 @@ public record SecretDecision(
     PROMOTE,
     /** The secret is deleted, and its name is free. Its history stays. */
     DISCARD,
-    /** Only the clients may create names with the prefix. */
+    /** Only the clients may create names with the prefix. An access policy refuses it. */
     RESERVE,
-    /** The prefix has no rule of its own any more. */
+    /** The prefix has no rule of its own any more. An access policy refuses it. */
     RELEASE
   }
 

@@ -1,7 +1,10 @@
 package dev.lockstep.apps.secret;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.lockstep.api.DirectQueries;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Need;
 import dev.lockstep.api.ServiceCondition;
 import dev.lockstep.api.ServiceHealth;
 import dev.lockstep.api.ServiceHost;
@@ -34,6 +37,12 @@ public final class SecretService extends StoredQuotaService
     implements DirectQueries, VersionedService, ServiceHealth {
   /** The newest version. {@link SecretRule} says what each one changes. */
   public static final int VERSION = 2;
+
+  /** The right to create the names under a prefix. */
+  public static final String CREATE = "create";
+
+  /** The right to see what is public of other clients' secrets. */
+  public static final String LIST = "list";
 
   private static final int MAX_APPROVAL_BYTES = 8 << 10;
   private static final Set<Operation> NAMELESS =
@@ -105,6 +114,37 @@ public final class SecretService extends StoredQuotaService
   }
 
   @Override
+  public List<Need> needs(byte[] command, Kind kind) {
+    // A member's key is public, and a share needs a recorded read.
+    return kind == Kind.DIRECT
+        ? List.of(Need.someKey(Need.READ).or(Need.someKey(Need.WRITE)).or(Need.someKey(CREATE)))
+        : super.needs(command, kind);
+  }
+
+  /** A secret's owners and readers are checked besides. */
+  @Override
+  protected List<Need> needs(int operation, ByteReader fields, Kind kind) throws RefusedException {
+    if (operation >= Operation.values().length) {
+      return kind.defaultNeeds();
+    }
+    String name = fields.string(SecretInfo.MAX_NAME_BYTES);
+    Need read = on(name, Need.READ).or(on(name, CREATE));
+    Need write = on(name, Need.WRITE).or(on(name, CREATE));
+    return switch (Operation.values()[operation]) {
+      case READ -> List.of(read);
+      case PUT, WRITE, DELETE, GRANT, REVOKE -> List.of(write);
+      case DESCRIBE, HISTORY, EVENTS, REFUSALS, CREATION ->
+          List.of(read.or(write).or(on(name, LIST)));
+      case LIST, PROTECTIONS -> List.of(Need.all(LIST));
+      case RESUME, RESUMED, DECIDE, RULES -> List.of();
+    };
+  }
+
+  private static Need on(String name, String right) {
+    return Need.key(right, name.getBytes(UTF_8));
+  }
+
+  @Override
   protected void execute(int number, ByteReader command, MessageContext context, ByteWriter reply)
       throws RefusedException {
     if (number >= Operation.values().length
@@ -149,7 +189,7 @@ public final class SecretService extends StoredQuotaService
           records.protections(name, reply.flag(true));
         }
         case DESCRIBE, LIST, HISTORY, EVENTS, REFUSALS, CREATION ->
-            describe(operation, name, command, reply);
+            describe(operation, name, command, context, reply);
       }
       if (operation != Operation.READ && operation.compareTo(Operation.RESUME) < 0) {
         reply.flag(true);
@@ -235,6 +275,7 @@ public final class SecretService extends StoredQuotaService
                 List.of(client),
                 List.of())
             : owned(name, client);
+    require(!isFree || context.allows(on(name, CREATE)), name, Reason.MAY_NOT_CREATE);
     long next = context.nextNumber(before.version());
     if (version != next && version == before.version() + 1) {
       throw new RefusedException(
@@ -243,7 +284,7 @@ public final class SecretService extends StoredQuotaService
     }
     require(version == next, name, Reason.CHANGED);
     if (SecretRule.GUARDED_THRESHOLDS.holdsUnder(context.serviceVersion())) {
-      checkWrite(before, isFree, intent, envelope, client);
+      checkWrite(before, isFree, intent, envelope, context);
     }
     Event.Kind kind = intent.isReshare ? Event.Kind.RESHARE : Event.Kind.PUT;
     SecretInfo after =
@@ -286,11 +327,15 @@ public final class SecretService extends StoredQuotaService
   }
 
   private void checkWrite(
-      SecretInfo before, boolean isFree, Intent intent, Envelope envelope, UUID client)
+      SecretInfo before, boolean isFree, Intent intent, Envelope envelope, MessageContext context)
       throws RefusedException {
+    UUID client = context.client();
     String name = before.name();
     require(!intent.isReshare || !before.isDeleted(), name, Reason.CHANGED);
-    require(!isFree || records.rules().allows(name, client), name, Reason.MAY_NOT_CREATE);
+    require(
+        !isFree || context.permissionsOrNull() != null || records.rules().allows(name, client),
+        name,
+        Reason.MAY_NOT_CREATE);
     require(
         envelope.threshold()
             >= Math.max(
@@ -428,6 +473,12 @@ public final class SecretService extends StoredQuotaService
     SecretDecision decision = SecretDecision.read(name, command);
     byte[] approval = command.bytes(MAX_APPROVAL_BYTES);
     command.end();
+    if (context.permissionsOrNull() != null
+        && (decision.kind() == SecretDecision.Kind.RESERVE
+            || decision.kind() == SecretDecision.Kind.RELEASE)) {
+      throw new RefusedException(
+          Status.MALFORMED, "The access policy names the creators; see 'lockstep grant'.");
+    }
     if (decision.serial() != records.rules().serial() + 1
         || !isApproved(decision.statement(), approval)) {
       return false;
@@ -469,7 +520,12 @@ public final class SecretService extends StoredQuotaService
     reply.flag(true).flag(isValid);
   }
 
-  private void describe(Operation operation, String name, ByteReader command, ByteWriter reply)
+  private void describe(
+      Operation operation,
+      String name,
+      ByteReader command,
+      MessageContext context,
+      ByteWriter reply)
       throws RefusedException {
     long from = operation == Operation.DESCRIBE || operation == Operation.LIST ? 0 : command.i64();
     command.end();
@@ -478,6 +534,10 @@ public final class SecretService extends StoredQuotaService
       return;
     }
     SecretInfo info = known(name);
+    require(
+        info.mayRead(context.client()) || context.allows(on(name, LIST).or(on(name, CREATE))),
+        name,
+        Reason.NOT_A_READER);
     reply.flag(true);
     switch (operation) {
       case HISTORY -> records.firstHistory(name, from, reply);
