@@ -1,9 +1,11 @@
 package dev.lockstep.apps.shards;
 
+import dev.lockstep.api.AccessControlled;
 import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Need;
 import dev.lockstep.api.ServiceWrapper;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.protocol.bytes.Bytes;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class KeyValuePartitions
-    implements Partitionable, ServiceWrapper, ManagedService, DiskReserve {
+    implements Partitionable, ServiceWrapper, ManagedService, DiskReserve, AccessControlled {
   /** The size of a range with more entries is estimated from this many. */
   private static final int SIZE_SAMPLES = 2048;
 
@@ -58,6 +60,11 @@ public final class KeyValuePartitions
   public @Nullable KeyRange keysOf(byte[] command) {
     KeyValueCommand parsed = KeyValueCommand.parse(command);
     return parsed == null ? null : parsed.keys();
+  }
+
+  @Override
+  public List<Need> needs(byte[] command, Kind kind) {
+    return AccessControlled.of(store, command, kind);
   }
 
   private long endRank(KeyRange range) {

@@ -66,7 +66,7 @@ enum Operation {
    */
   CALL_IN_TENURE(Access.READ);
 
-  /** How an operation is called, and by whom. */
+  /** How an operation is called, and by whom among those that have its {@link Shard#needs}. */
   enum Access {
     /** By any client, ordered or not. */
     READ,

@@ -43,7 +43,7 @@ public record Overview(
    */
   public record Unfinished(Move move, int paused) {}
 
-  /** Asks all groups. Any client may. */
+  /** Asks all groups. The client needs the right to read all keys. */
   public static Overview of(Groups groups) {
     Groups.Survey survey = groups.survey();
     Load load = groups.load(survey.statuses().keySet());

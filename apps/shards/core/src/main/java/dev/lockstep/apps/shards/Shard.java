@@ -2,12 +2,14 @@ package dev.lockstep.apps.shards;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.lockstep.api.AccessControlled;
 import dev.lockstep.api.Attesting;
 import dev.lockstep.api.DirectQueries;
 import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Need;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.RequestVerifier;
 import dev.lockstep.api.Service;
@@ -51,7 +53,8 @@ public sealed class Shard
         ServiceWrapper,
         ServiceWarnings,
         ServiceHealth,
-        DiskReserve {
+        DiskReserve,
+        AccessControlled {
   /** The most data that one slice may have, so that it fits a request of 1 MiB with its proof. */
   public static final int MAX_SLICE_BYTES = 768 << 10;
 
@@ -107,6 +110,42 @@ public sealed class Shard
     return service instanceof RequestVerifier
         ? new Verifying(partitioned)
         : new Shard(partitioned, System::nanoTime);
+  }
+
+  @Override
+  public List<Need> needs(byte[] command, Kind kind) {
+    Operation operation = Operation.of(command);
+    if (operation == null) {
+      return serviceNeeds(command, kind);
+    }
+    return switch (operation) {
+      case CALL, CALL_IN_TENURE -> serviceNeeds(serviceCommand(command), kind);
+      case STATUS, TENURE, HANDOVERS, ATTEST_ADOPTED, ATTEST_READY -> List.of();
+      case JOIN, APPOINT, INTRODUCE, REWRITE -> List.of(); // the managers' approval decides
+      case VIEWS, EXPECT, RELEASE, PLAN, SEAL, CANCEL -> List.of(Need.all(Need.WRITE));
+      case FETCH, ATTEST_SEALED -> on(Need.READ, command, in -> Move.read(in).range());
+      case ADOPT, DROP -> on(Need.WRITE, command, in -> Move.read(in).range());
+      case BYTES -> on(Need.READ, command, KeyRange::read);
+      case LOAD -> List.of(Need.all(Need.READ)); // its samples are keys
+    };
+  }
+
+  private List<Need> serviceNeeds(byte[] command, Kind kind) {
+    KeyRange keys = service instanceof AccessControlled ? null : service.keysOf(command);
+    return keys == null
+        ? AccessControlled.of(service, command, kind)
+        : List.of(
+            Need.range(kind == Kind.ORDERED ? Need.WRITE : Need.READ, keys.from(), keys.to()));
+  }
+
+  /** The right on the range with which an operation's argument begins. */
+  private static List<Need> on(String right, byte[] command, Remote.Results<KeyRange> start) {
+    try {
+      KeyRange keys = start.read(new ByteReader(Operation.argument(command)));
+      return List.of(Need.range(right, keys.from(), keys.to()));
+    } catch (RefusedException malformed) {
+      return List.of(Need.all(right));
+    }
   }
 
   @Override

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Carries a sealed slice to its target. Any client may, because each group checks the other's
- * attestation.
+ * Carries a sealed slice to its target. Any client that may read and write its keys may, because
+ * each group checks the other's attestation.
  */
 @NullMarked
 record SliceDelivery(Group source, Group target, Move slice) {
