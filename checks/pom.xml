@@ -72,6 +72,8 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
+        <!-- Maven 3.8 would take 1.3, which ignores the target and so checks nothing. -->
+        <version>3.2.0</version>
         <dependencies>
           <!-- The last versions of Error Prone and Checkstyle that run on Java 17. -->
           <dependency>

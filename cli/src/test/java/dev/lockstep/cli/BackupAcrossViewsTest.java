@@ -108,7 +108,7 @@ class BackupAcrossViewsTest {
   @Tag("slow")
   void backupsFromBeforeAndAfterAChangeGoIntoTheCurrentMembers() throws Exception {
     start("", 10);
-    ok("client-cert @g bob");
+    ok("client-cert @g bob --role writer");
     put("before", 8);
     backup(1, "before");
     ok("view @g --timeout 150 replace 0 --service kv");

@@ -52,7 +52,7 @@ class CombinedOperationsTest {
   @Test
   void aRestoreWithSuccessorsKeepsWeightsRevocationsAndQuota() throws Exception {
     start("--replicas 5 --faults 1");
-    group.ok("client-cert @g bob");
+    group.ok("client-cert @g bob --role writer");
     group.ok("kv @g quota 300B" + WAIT);
     Files.writeString(group.path("in.csv"), "a,1\nb,\"x,\"\"y\"\"\"\n");
     group.ok("kv @g load @in.csv" + WAIT);

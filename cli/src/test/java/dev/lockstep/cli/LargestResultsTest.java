@@ -136,7 +136,7 @@ class LargestResultsTest extends GroupTest {
       List<ServiceProxy> auditors = new ArrayList<>();
       try {
         for (int i = 0; i < CLIENTS; i++) {
-          group.ok("client-cert @g n" + i);
+          group.ok("client-cert @g n" + i + " --role writer");
           auditors.add(connect("g/client-n" + i));
         }
         assertThat(
@@ -389,7 +389,7 @@ class LargestResultsTest extends GroupTest {
     List<ServiceProxy> clients = new ArrayList<>();
     try {
       for (int i = 0; i < count; i++) {
-        group.ok("client-cert @g n" + i);
+        group.ok("client-cert @g n" + i + " --role writer");
         ServiceProxy other = connect("g/client-n" + i);
         if (other.invokeOrdered(query).length < resultBytes / 2) {
           other.close();

@@ -240,7 +240,7 @@ final class OperatorSequence implements AutoCloseable {
 
   private boolean revoke() throws Exception {
     String name = "thief" + names++;
-    ok("client-cert @g " + name);
+    ok("client-cert @g " + name + " --role writer");
     revoked++;
     return change("revoke " + name, next -> {});
   }

@@ -99,6 +99,21 @@ class ReleaseFixturesTest {
   }
 
   @Test
+  void aCertificateOfTheLastReleaseKeepsItsRightsAndGetsItsOrganisation() throws Exception {
+    ReleaseFolders.unpack(group, "6af78204", "kv");
+    group.ok("up @kv --service kv --timeout 150");
+    group.ok("upgrade @kv --yes");
+    group.ok("kv @kv put new 1");
+
+    group.ok("grant @kv client read,write --prefix {organisation}/");
+    group.ok("grant @kv everybody none");
+
+    group.ok("kv @kv put lockstep/a 1");
+    group.ok("kv @kv get lockstep/a");
+    assertThat(group.refused("kv @kv get new")).contains("lacks the right read");
+  }
+
+  @Test
   void aKeyThatTheOldestReleaseDidNotHaveIsNamed() throws Exception {
     ReleaseFolders.unpack(group, "7ce7ce7", "kv");
     assertThat(group.ok("replica @kv/replica-0 --print-config"))

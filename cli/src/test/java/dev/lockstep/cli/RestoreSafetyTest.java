@@ -58,7 +58,7 @@ class RestoreSafetyTest extends GroupTest {
   @Tag("slow")
   void aRestoreOnAReplicasMachineKeepsARevocation() throws Exception {
     group.init("--replicas 1");
-    group.ok("client-cert @g stolen");
+    group.ok("client-cert @g stolen --role writer");
     group.moveToMachine(0, "m");
     group.ok("up @m --service kv");
     group.ok("kv @g put a 1");

@@ -59,6 +59,16 @@ public interface Invoker {
   }
 
   /**
+   * An invoker whose calls a service sees with this {@linkplain Enrolment#user user}. They have the
+   * same rights. One that cannot tell the group returns itself.
+   *
+   * @param user up to 255 printable ASCII characters
+   */
+  default Invoker onBehalfOf(String user) {
+    return this;
+  }
+
+  /**
    * Whether it passes commands unchanged to a group that is known to understand a {@link
    * KeyedCommand}.
    */

@@ -51,4 +51,9 @@ record KeyedInvoker(Invoker plain, String key, UnaryOperator<byte[]> normalForm)
   public Invoker withIdempotencyKey(String other, UnaryOperator<byte[]> otherForm) {
     return plain.withIdempotencyKey(other, otherForm);
   }
+
+  @Override
+  public Invoker onBehalfOf(String user) {
+    return new KeyedInvoker(plain.onBehalfOf(user), key, normalForm);
+  }
 }

@@ -47,12 +47,7 @@ public abstract sealed class Caller implements Invoker
     return new Hurried(this, TimeUnit.MICROSECONDS.convert(timeout), user());
   }
 
-  /**
-   * The same session, for calls that a service sees with this {@linkplain
-   * dev.lockstep.api.Enrolment#user user}. They have this client's rights.
-   *
-   * @param user up to 255 printable ASCII characters
-   */
+  @Override
   public Caller onBehalfOf(String user) {
     if (!CallEnvelope.isUser(user)) {
       throw new IllegalArgumentException("a user's name has up to 255 printable ASCII characters");

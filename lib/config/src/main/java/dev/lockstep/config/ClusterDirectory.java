@@ -377,6 +377,10 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
    */
   public void endOtherAuthorities() throws IOException {
     ClusterRules.requireAuthority(cluster, clusterFile());
+    if (Organisations.areIn(view())) {
+      throw new ConfigException(
+          "the group's view names its authorities; 'lockstep client-authority DIR --only' drops them there");
+    }
     with(
         ClusterCopies.withReplacedAuthorities(
             cluster, List.of(Authorities.find(this, null).certificate())));

@@ -1,6 +1,7 @@
 package dev.lockstep.config;
 
 import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.Enrolment;
 import dev.lockstep.api.Need;
 import dev.lockstep.api.Permissions;
@@ -132,8 +133,7 @@ public final class Grants implements Permissions {
   }
 
   /** Why a service must not see its call at this time of the group, or null. */
-  public @Nullable String refusal(
-      long timeMicros, Object service, byte[] command, AccessControlled.Kind kind) {
+  public @Nullable String refusal(long timeMicros, Object service, byte[] command, CallKind kind) {
     String always = refusalAt(timeMicros);
     try {
       return always != null ? always : refusalOf(AccessControlled.of(service, command, kind));

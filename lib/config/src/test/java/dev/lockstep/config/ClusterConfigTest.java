@@ -127,6 +127,7 @@ class ClusterConfigTest {
     replacements.put("joined", null);
     replacements.put("foundingAuthorities", null); // only with signed requests
     replacements.put("parameters", new TreeMap<>(Map.of("a", "b")));
+    replacements.put("access", null); // only under later rules
     replacements.put("clientAuthorities", List.of());
     replacements.put("restored", List.of(new Domains.Restored(7, Digest.ZERO)));
     variants.addAll(varied(cluster, replacements));

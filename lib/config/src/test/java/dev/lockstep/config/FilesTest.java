@@ -3,9 +3,11 @@ package dev.lockstep.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.replica.ReplicaConfig;
+import dev.lockstep.protocol.view.AccessRule;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
@@ -200,6 +202,8 @@ class FilesTest {
   @Test
   void authoritiesFollowOneAnother() throws Exception {
     ClusterDirectory made = create();
+    refused("--only", made::endOtherAuthorities);
+    made = made.with(ReservedParameters.foundedUnder(made.cluster(), 4));
     ClientDirectory alice = made.issueClient("alice");
     Digest configuration = made.cluster().configurationDigest();
     assertThat(made.renewAuthority()).isEqualTo(path().resolve("authority-1"));
@@ -495,5 +499,25 @@ class FilesTest {
         .isInstanceOf(IOException.class)
         .hasMessageContaining(sentence)
         .satisfies(e -> assertThat(e.getMessage()).hasLineCount(1));
+  }
+
+  @Test
+  void theAccessPolicySurvivesTheFileAndCountsInTheDigest() throws Exception {
+    AccessRule odd =
+        new AccessRule(
+            "role clerk", List.of("read"), new Bytes(new byte[] {'\'', '\\', 0, -1, '#', ' '}));
+    ClusterDirectory made =
+        create(
+            ClusterConfig.builder("test")
+                .hosts(KEYS, List.of("a", "b", "c", "d"), 7000)
+                .accessRules(List.of(odd)));
+    assertThat(ClusterDirectory.open(path()).cluster()).isEqualTo(made.cluster());
+
+    Files.writeString(
+        made.clusterFile(),
+        Files.readString(made.clusterFile()).replace("role clerk", "everybody"));
+
+    assertThat(ClusterDirectory.open(path()).cluster().configurationDigest())
+        .isNotEqualTo(made.cluster().configurationDigest());
   }
 }

@@ -56,7 +56,10 @@ class ServiceParametersTest {
     ClusterConfig plain = plain();
     String yaml = ClusterFile.write(plain);
     assertThat(yaml).doesNotContain("parameters", "version");
-    assertThat(ClusterFile.write(cluster().parameter("a", "b").build())).contains("version: 2");
+    assertThat(
+            ClusterFile.write(
+                ReservedParameters.foundedUnder(cluster().parameter("a", "b").build(), 4)))
+        .contains("version: 2");
     assertThat(read(yaml + "parameters: {}\n").configurationDigest())
         .isEqualTo(plain.configurationDigest());
     ClusterConfig one = read(yaml + "parameters: {a: bc, d: e}\n");

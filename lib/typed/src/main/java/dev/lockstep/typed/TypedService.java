@@ -1,6 +1,7 @@
 package dev.lockstep.typed;
 
 import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.ClientIdentity;
 import dev.lockstep.api.DirectQueries;
 import dev.lockstep.api.Enrolment;
@@ -282,10 +283,10 @@ public abstract class TypedService extends StoredService
   }
 
   @Override
-  public final List<Need> needs(byte[] command, Kind kind) {
-    if (kind == Kind.DIRECT) {
+  public final List<Need> needs(byte[] command, CallKind kind) {
+    if (kind == CallKind.DIRECT) {
       return List.of(); // it only describes the methods
-    } else if (kind == Kind.ATTESTATION) {
+    } else if (kind == CallKind.ATTESTATION) {
       return kind.defaultNeeds();
     }
     String name = TypedCalls.firstWord(command);

@@ -2,7 +2,7 @@ package dev.lockstep.testkit;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.api.MessageContext;
@@ -56,7 +56,7 @@ record DirectInvoker(
   @Override
   public byte[] invokeOrdered(byte[] operation) {
     MessageContext context = nextBatch();
-    requireRights(operation, context, AccessControlled.Kind.ORDERED);
+    requireRights(operation, context, CallKind.ORDERED);
     byte[] result = service.executeOrdered(operation, context);
     showTimerFailures(context);
     return Objects.requireNonNullElse(
@@ -70,11 +70,11 @@ record DirectInvoker(
   public byte[] invokeUnordered(byte[] operation) {
     nextBatch();
     MessageContext context = contexts.unordered(client);
-    requireRights(operation, context, AccessControlled.Kind.UNORDERED);
+    requireRights(operation, context, CallKind.UNORDERED);
     return Objects.requireNonNullElse(service.executeUnordered(operation, context), new byte[0]);
   }
 
-  private void requireRights(byte[] operation, MessageContext context, AccessControlled.Kind kind) {
+  private void requireRights(byte[] operation, MessageContext context, CallKind kind) {
     if (context.permissionsOrNull() instanceof Grants caller) {
       String refusal = caller.refusal(0, service, operation, kind);
       if (refusal != null) {

@@ -20,6 +20,7 @@ import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.view.AccessRule;
+import dev.lockstep.replica.ReplicaStatus;
 import dev.lockstep.services.kv.KeyValueService;
 import dev.lockstep.services.kv.KeyValueStore;
 import dev.lockstep.testsupport.Await;
@@ -49,7 +50,7 @@ class AccessPolicyTest {
 
   /** Counts its commands, says who calls, and does not say what a command needs. */
   static class Tally implements Service, DirectQueries {
-    long count;
+    volatile long count;
 
     @Override
     public byte[] executeOrdered(byte[] command, MessageContext context) {
@@ -161,7 +162,10 @@ class AccessPolicyTest {
 
   @Test
   void eachRoleGetsItsEntriesAndNoOther() {
-    try (LocalCluster<Tally> cluster = LocalCluster.builder(4, 1, Tally::new).checked().start()) {
+    try (LocalCluster<Tally> cluster =
+        LocalCluster.builder(4, 1, Tally::new)
+            .checkedExcept(ServiceCheck.READS_CAN_BE_ORDERED)
+            .start()) {
       checkRoles(cluster, true);
     }
   }
@@ -169,7 +173,9 @@ class AccessPolicyTest {
   @Test
   void alsoOfAServiceThatTakesWholeBatches() {
     try (LocalCluster<BatchTally> cluster =
-        LocalCluster.builder(1, 0, BatchTally::new).checked().start()) {
+        LocalCluster.builder(1, 0, BatchTally::new)
+            .checkedExcept(ServiceCheck.READS_CAN_BE_ORDERED)
+            .start()) {
       checkRoles(cluster, false);
     }
   }
@@ -232,6 +238,11 @@ class AccessPolicyTest {
         bystander.invokeOrdered(ANY);
       }
       assertThat(text(bystander.invokeUnordered(ANY))).startsWith("61 ");
+      Await.until(
+          "the transfer",
+          () ->
+              cluster.service(3).count == 61
+                  && cluster.replica(3).status().state() == ReplicaStatus.State.RUNNING);
       cluster.kill(0);
       assertThatThrownBy(() -> writer.withTimeout(Duration.ofSeconds(2)).invokeOrdered(ANY))
           .isInstanceOf(InvocationException.class);

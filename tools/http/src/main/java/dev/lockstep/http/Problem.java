@@ -1,6 +1,7 @@
 package dev.lockstep.http;
 
 import dev.lockstep.api.CommandThrewException;
+import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.typed.EventReader;
 import dev.lockstep.typed.RefusedException;
@@ -115,6 +116,8 @@ public final class Problem extends RuntimeException {
       return failed("service-threw", detail, InvocationException.Outcome.EXECUTED, isReadOnly);
     } else if (cause instanceof RefusedException refused) {
       return notExecuted(status(refused), refused.code(), detail);
+    } else if (cause instanceof ForbiddenException) {
+      return notExecuted(403, "forbidden", detail);
     } else if (cause instanceof InvocationException call) {
       return switch (call.outcome()) {
         case BUSY -> busy(detail);

@@ -50,11 +50,13 @@ public final class Request {
 
   /**
    * The invoker for this request's calls, with which the group itself keeps the request's {@code
-   * Idempotency-Key}. Make the calls one after the other, and choose them by the request and the
-   * earlier results alone. Without it, only this process remembers the key.
+   * Idempotency-Key}, and the service learns its user. Make the calls one after the other, and
+   * choose them by the request and the earlier results alone. Without it, only this process
+   * remembers the key.
    */
   public Invoker calls(Invoker group) {
-    return keyed != null && group.keepsIdempotencyKeys() ? keyed.through(group) : group;
+    Invoker own = user == null ? group : group.onBehalfOf(user.subject());
+    return keyed != null && own.keepsIdempotencyKeys() ? keyed.through(own) : own;
   }
 
   Problem explain(Problem problem) {

@@ -3,7 +3,7 @@ package dev.lockstep.protocol.view;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.lockstep.protocol.bytes.Bytes;
-import java.io.ByteArrayOutputStream;
+import dev.lockstep.protocol.bytes.Encoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,11 +41,11 @@ enum Attachment {
 
   /** Its value in a view's list; empty if there is none. */
   byte[] in(List<Bytes> entries) {
-    ByteArrayOutputStream value = new ByteArrayOutputStream();
+    Encoder value = new Encoder();
     for (Bytes entry : entries) {
       if (owns(entry)) {
         int used = Math.min(entry.array()[HEAD_BYTES - 1] & 0xff, ENTRY_BYTES - HEAD_BYTES);
-        value.write(entry.array(), HEAD_BYTES, used);
+        value.raw(Arrays.copyOfRange(entry.array(), HEAD_BYTES, HEAD_BYTES + used));
       }
     }
     return value.toByteArray();

@@ -23,6 +23,7 @@ import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.rules.DeliveryRule;
 import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.View.RequestAuthentication;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -614,5 +615,40 @@ class SessionsTest {
     mutant.batch(ordered(ALICE, s, 9), ordered(ALICE, s, 1), ordered(ALICE, s, 9));
 
     assertThat(verdicts(mutant.effects)).containsOnly(Verdict.EXECUTE);
+  }
+
+  private static Request endorsedOpen(Bytes endorsement) {
+    Bytes open = new OpenSession(1, Script.START + 10 * Script.SECOND, 0, endorsement).encode();
+    return new Request(Request.Kind.OPEN, ALICE, 0, 0, open, Bytes.EMPTY);
+  }
+
+  private void runUnder(int rules) {
+    View view =
+        View.genesis(View.Mode.CRASH, 8, List.of(1), 0, Script.limits(4, 4, 4, 1 << 20))
+            .withRulesVersion(rules);
+    sessions.time().follow(instance -> view);
+  }
+
+  /** Replicas of release 0.6 refuse it as malformed, and a mixed group must agree. */
+  @Test
+  void earlierRulesRefuseAnEndorsement() {
+    runUnder(4);
+    script.batch(endorsedOpen(Script.bytes("alice")));
+    assertThat(verdicts(script.effects)).containsExactly(Verdict.REFUSED);
+  }
+
+  @Test
+  void aSessionKeepsItsEndorsementAlsoInACheckpoint() throws Exception {
+    runUnder(5);
+    script.batch(endorsedOpen(Script.bytes("alice")));
+    long s = script.effects.effects().get(0).session();
+    script.batch(ordered(ALICE, s, 1));
+    Sessions restored = sessions.blank();
+
+    restored.restore(sessions.snapshot());
+
+    assertThat(script.effects.effects().get(0).endorsement()).isEqualTo(Script.bytes("alice"));
+    assertThat(restored.endorsementOf(s)).isEqualTo(Script.bytes("alice"));
+    assertThat(restored.hash()).isEqualTo(sessions.hash());
   }
 }

@@ -2,7 +2,7 @@ package dev.lockstep.replica.access;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.api.Need;
 import dev.lockstep.config.AccessPolicy;
@@ -105,8 +105,7 @@ public final class AccessGuard {
   }
 
   /** Why the service must not see a call, or null. The reason continues "this client". */
-  public @Nullable String refusal(
-      Grants caller, long timeMicros, byte[] command, AccessControlled.Kind kind) {
+  public @Nullable String refusal(Grants caller, long timeMicros, byte[] command, CallKind kind) {
     return caller.refusal(timeMicros, service, command, kind);
   }
 

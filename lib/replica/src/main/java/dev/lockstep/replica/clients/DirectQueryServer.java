@@ -1,7 +1,7 @@
 package dev.lockstep.replica.clients;
 
-import dev.lockstep.api.AccessControlled;
 import dev.lockstep.api.Attesting;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.DirectQueries;
 import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.api.MessageContext;
@@ -214,7 +214,7 @@ public final class DirectQueryServer {
      */
     public int execute(
         MessageContext context,
-        BiFunction<byte[], AccessControlled.Kind, @Nullable String> refusals,
+        BiFunction<byte[], CallKind, @Nullable String> refusals,
         BooleanSupplier verified) {
       DirectQuery.Answer given = verified.getAsBoolean() ? ask(context, refusals) : null;
       // The service may have lost its state in this very query.
@@ -225,12 +225,10 @@ public final class DirectQueryServer {
     }
 
     private DirectQuery.Answer ask(
-        MessageContext context,
-        BiFunction<byte[], AccessControlled.Kind, @Nullable String> refusals) {
+        MessageContext context, BiFunction<byte[], CallKind, @Nullable String> refusals) {
       String refusal =
           refusals.apply(
-              query.query().array(),
-              query.attest() ? AccessControlled.Kind.ATTESTATION : AccessControlled.Kind.DIRECT);
+              query.query().array(), query.attest() ? CallKind.ATTESTATION : CallKind.DIRECT);
       if (refusal != null) {
         return new DirectQuery.Answer(
             DirectQuery.Status.REFUSED, ForbiddenException.reply(refusal));

@@ -1,8 +1,8 @@
 package dev.lockstep.replica.execution;
 
-import dev.lockstep.api.AccessControlled;
 import dev.lockstep.api.BatchExecutable;
 import dev.lockstep.api.CallEnvelope;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.api.KeyedCommand;
@@ -264,9 +264,9 @@ public final class BatchExecution {
       byte[] reply = guard.govern(caller, commands[i]);
       return new KeyTable.Claim(false, (result, hasThrown) -> reply);
     }
-    String refusal = refusal(i, caller, AccessControlled.Kind.ORDERED);
+    String refusal = refusal(i, caller, CallKind.ORDERED);
     if (refusal != null && purpose == CallEnvelope.Purpose.READ) {
-      refusal = refusal(i, caller, AccessControlled.Kind.UNORDERED);
+      refusal = refusal(i, caller, CallKind.UNORDERED);
       if (refusal == null) {
         return readInOrder(i, caller);
       }
@@ -275,7 +275,7 @@ public final class BatchExecution {
     return reply == null ? null : new KeyTable.Claim(false, (result, hasThrown) -> reply);
   }
 
-  private String refusal(int i, Grants caller, AccessControlled.Kind kind) {
+  private String refusal(int i, Grants caller, CallKind kind) {
     return guard.refusal(caller, batch.timestampMicros(), commands[i], kind);
   }
 

@@ -1,6 +1,6 @@
 package dev.lockstep.replica.execution;
 
-import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Recoverable;
@@ -636,10 +636,7 @@ public final class ServiceExecutor {
     }
     ServiceResult result =
         readExecution.execute(
-            query.client(),
-            request,
-            context,
-            bytes -> refusal(caller, bytes, AccessControlled.Kind.UNORDERED));
+            query.client(), request, context, bytes -> refusal(caller, bytes, CallKind.UNORDERED));
     if (loss.look()) { // the service may have caught the error
       results.add(new ServiceWork.Throttled(query, true));
       return 0;
@@ -650,7 +647,7 @@ public final class ServiceExecutor {
     return result.bytes().length();
   }
 
-  private String refusal(Grants callerOrNull, byte[] read, AccessControlled.Kind kind) {
+  private String refusal(Grants callerOrNull, byte[] read, CallKind kind) {
     return callerOrNull == null
         ? null
         : guard.refusal(callerOrNull, last.timestampMicros(), read, kind);

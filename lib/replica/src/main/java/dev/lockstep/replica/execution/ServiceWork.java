@@ -25,11 +25,13 @@ public final class ServiceWork {
   /** Something to run. */
   public sealed interface Work {}
 
+  /** A delivered batch. */
   public record Batch(Delivery delivery) implements Work {}
 
   /** A batch that is not decided yet. Its {@link Batch} follows, or a {@link RollBack}. */
   public record RunAhead(Delivery delivery) implements Work {}
 
+  /** This instance and all later ones are to be undone, or were. */
   public record RollBack(long instance) implements Work, Result {}
 
   /**
@@ -119,6 +121,7 @@ public final class ServiceWork {
     }
   }
 
+  /** A batch is executed before its decision. */
   public record RanAhead(long instance, List<ServiceResult> results) implements Result {}
 
   /** The time is the one that the read asked for, or -1. */
@@ -134,6 +137,7 @@ public final class ServiceWork {
   /** A read that is to be answered BUSY; unless it is dropped, another result for it follows. */
   public record Throttled(Query query, boolean dropped) implements Result {}
 
+  /** A state was taken up, or could not be. */
   public record Installed(long instance, boolean done) implements Result {}
 
   /** The service has no state. Later results are empty, until another state is installed. */

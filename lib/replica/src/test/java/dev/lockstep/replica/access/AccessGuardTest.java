@@ -2,7 +2,7 @@ package dev.lockstep.replica.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
@@ -63,7 +63,7 @@ class AccessGuardTest {
   }
 
   private String write(Client client) {
-    return guard.refusal(inNextBatch(client), now, new byte[0], AccessControlled.Kind.ORDERED);
+    return guard.refusal(inNextBatch(client), now, new byte[0], CallKind.ORDERED);
   }
 
   private Answer govern(Client client, GovernanceCommand command) throws DecodeException {

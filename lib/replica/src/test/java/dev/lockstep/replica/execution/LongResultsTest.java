@@ -201,8 +201,9 @@ class LongResultsTest {
       throws InterruptedException {
     View view =
         ReservedParameters.foundedUnder(
-                ClusterConfig.builder("one").local(ClusterKeys.generate(1)).build(), rules)
-            .view();
+                ClusterConfig.builder("one").local(ClusterKeys.generate(1)).build(), 4)
+            .view()
+            .withRulesVersion(rules);
     List<Delivery.Command> all =
         ((ServiceWork.Batch) batch(instance, 1, commands)).delivery().commands();
     return execute(

@@ -1,6 +1,7 @@
 package dev.lockstep.services.command;
 
 import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Need;
@@ -70,15 +71,16 @@ public abstract class CommandService implements Service, DiskReserve, AccessCont
    * @param fields what follows the operation byte
    * @throws RefusedException if they are malformed, so that the execution changes nothing either
    */
-  protected List<Need> needs(int operation, ByteReader fields, Kind kind) throws RefusedException {
+  protected List<Need> needs(int operation, ByteReader fields, CallKind kind)
+      throws RefusedException {
     return kind.defaultNeeds();
   }
 
   @Override
-  public List<Need> needs(byte[] command, Kind kind) {
+  public List<Need> needs(byte[] command, CallKind kind) {
     try {
       ByteReader in = new ByteReader(command);
-      return (kind == Kind.ORDERED || kind == Kind.UNORDERED) && in.u8() == format
+      return (kind == CallKind.ORDERED || kind == CallKind.UNORDERED) && in.u8() == format
           ? needs(in.u8(), in, kind)
           : kind.defaultNeeds();
     } catch (RefusedException malformed) {

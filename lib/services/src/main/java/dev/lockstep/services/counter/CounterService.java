@@ -1,5 +1,6 @@
 package dev.lockstep.services.counter;
 
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.Need;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.ByteReader;
@@ -48,7 +49,7 @@ public final class CounterService extends CommandService {
   }
 
   @Override
-  protected List<Need> needs(int operation, ByteReader fields, Kind kind) {
+  protected List<Need> needs(int operation, ByteReader fields, CallKind kind) {
     return List.of(Need.all(operation == CounterOperation.GET.ordinal() ? Need.READ : Need.WRITE));
   }
 

@@ -1,5 +1,6 @@
 package dev.lockstep.services.kv;
 
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.DiscardedNumbers;
 import dev.lockstep.api.Need;
 import dev.lockstep.api.ServiceHost;
@@ -115,7 +116,8 @@ public final class KeyValueService extends QuotaService {
   }
 
   @Override
-  protected List<Need> needs(int operation, ByteReader fields, Kind kind) throws RefusedException {
+  protected List<Need> needs(int operation, ByteReader fields, CallKind kind)
+      throws RefusedException {
     if (operation >= OPERATIONS.length) {
       return kind.defaultNeeds();
     }

@@ -1,5 +1,6 @@
 package dev.lockstep.services.map;
 
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.Need;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.ByteReader;
@@ -48,7 +49,8 @@ public final class MapListService extends QuotaService {
 
   /** A table's name is its key. An operation that returns what it replaces reads too. */
   @Override
-  protected List<Need> needs(int operation, ByteReader fields, Kind kind) throws RefusedException {
+  protected List<Need> needs(int operation, ByteReader fields, CallKind kind)
+      throws RefusedException {
     if (operation >= OPERATIONS.length) {
       return kind.defaultNeeds();
     }

@@ -14,6 +14,7 @@ import dev.lockstep.config.KeptKey;
 import dev.lockstep.config.Owner;
 import dev.lockstep.config.ReleaseMark;
 import dev.lockstep.config.ServiceRecord;
+import dev.lockstep.crypto.ClusterVerifier;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Request;
@@ -141,34 +142,8 @@ final class RestoreProcedure {
     provenance.doubt(kept.views().at(kept.instance()), today).ifPresent(out::println);
     sayCarried(given, kept, carried);
     Backup.warnOf(DivergenceMarks.read(saved.state()), out);
-    if (until != null && until >= saved.instance() && !voted.equals(carried)) {
-      out.printf(
-          "WARNING: --until discards the votes after instance %d, which may have been acknowledged.%n",
-          until);
-    }
-    if (kept.instance() < saved.instance()) {
-      out.printf(
-          "WARNING: --until discards its instances %d to %d.%n", until + 1, saved.instance());
-    }
-    out.printf(
-        "The restore cannot know what was decided after that. The newest view known here is %d:"
-            + " any later change of members, managers, access rules or revocations is undone.%n",
-        today.id());
-    if (plan.revocationsLeft() > 0) {
-      out.printf(
-          "WARNING: the view has no room for %d of the clients in revoked-clients. Keep that file beside each replica, so that they cannot connect, and revoke them again.%n",
-          plan.revocationsLeft());
-    }
-    if (begins && !plan.unknownReplicas().isEmpty()) {
-      out.printf(
-          "Replicas %s of cluster.yaml are in no view that is known here, and are left out. If they"
-              + " belong to the group, the file 'views' here is out of date.%n",
-          plan.unknownReplicas());
-    }
-    if (plan.movesToDisk()) {
-      out.println(
-          "The state moves to disk when the replicas start. Its quota stays as it is, until the managers raise it.");
-    }
+    sayDiscarded(saved, kept, !voted.equals(carried));
+    sayPlan(plan, begins);
     extension.restoreWarnings().forEach(each -> out.println("WARNING: " + each));
     if (!provenance.isVouched() && !choices.acceptsUnvouched()) {
       out.flush();
@@ -219,11 +194,10 @@ final class RestoreProcedure {
     @Override
     public boolean isSigned(Request request, long instance) {
       Digest name = Generations.nameOfRequests(backup.cluster().domains(), instance);
-      return target
-          .cluster()
-          .verifier()
-          .client(
-              request.client(), Statements.request(name, request.digest()), request.signature());
+      ClusterVerifier verifier = target.cluster().verifier();
+      verifier.addAuthoritiesOf(backup.views().at(instance));
+      return verifier.client(
+          request.client(), Statements.request(name, request.digest()), request.signature());
     }
   }
 
@@ -328,6 +302,41 @@ final class RestoreProcedure {
             "The present data of replica %d %s to %sN.%n",
             replica.id(), verb, replica.data().resolve(RestoreRequest.OLD_DATA));
       }
+    }
+  }
+
+  private void sayDiscarded(Backup saved, Backup kept, boolean discardsVotes) {
+    if (until != null && until >= saved.instance() && discardsVotes) {
+      out.printf(
+          "WARNING: --until discards the votes after instance %d, which may have been acknowledged.%n",
+          until);
+    }
+    if (kept.instance() < saved.instance()) {
+      out.printf(
+          "WARNING: --until discards its instances %d to %d.%n",
+          kept.instance() + 1, saved.instance());
+    }
+  }
+
+  private void sayPlan(RestorePlan plan, boolean begins) {
+    out.printf(
+        "The restore cannot know what was decided after that. The newest view known here is %d:"
+            + " any later change of members, managers, access rules or revocations is undone.%n",
+        plan.today().id());
+    if (plan.revocationsLeft() > 0) {
+      out.printf(
+          "WARNING: the view has no room for %d of the clients in revoked-clients. Keep that file beside each replica, so that they cannot connect, and revoke them again.%n",
+          plan.revocationsLeft());
+    }
+    if (begins && !plan.unknownReplicas().isEmpty()) {
+      out.printf(
+          "Replicas %s of cluster.yaml are in no view that is known here, and are left out. If they"
+              + " belong to the group, the file 'views' here is out of date.%n",
+          plan.unknownReplicas());
+    }
+    if (plan.movesToDisk()) {
+      out.println(
+          "The state moves to disk when the replicas start. Its quota stays as it is, until the managers raise it.");
     }
   }
 

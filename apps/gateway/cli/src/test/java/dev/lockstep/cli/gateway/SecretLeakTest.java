@@ -108,7 +108,7 @@ class SecretLeakTest extends GroupTest {
   @Test
   void noReplicaGetsTheValueOrAnythingThatFollowsFromItAlone() throws Exception {
     group.ok("secret init @g --base-port " + group.basePort());
-    group.ok("client-cert @g bob");
+    group.ok("client-cert @g bob --role writer");
     for (int id = 0; id < 4; id++) {
       ReplicaDirectory folder = ReplicaDirectory.open(group.path("g/replica-" + id));
       replicas.add(ServiceReplica.hosting(folder, Tapped::new).start());

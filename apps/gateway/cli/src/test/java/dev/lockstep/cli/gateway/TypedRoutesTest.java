@@ -33,7 +33,8 @@ class TypedRoutesTest extends GroupTest {
     group.init("--replicas 1 --ledger --parameter ledger.auditors=all");
     group.ok("up @g" + SERVICE);
     String bob =
-        ClientIdentity.parse(group.json("client-cert @g bob").get("uuid").asText()).toString();
+        ClientIdentity.parse(group.json("client-cert @g bob --role writer").get("uuid").asText())
+            .toString();
     try (RunningGateway one = RunningGateway.of(group, "@g --client @g/client-bob");
         RunningGateway other = RunningGateway.of(group, "@g")) {
       assertThat(call(one, "pay", TEN, KEY, "k")).isEqualTo("200 10");

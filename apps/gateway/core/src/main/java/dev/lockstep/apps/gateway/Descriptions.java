@@ -1,5 +1,6 @@
 package dev.lockstep.apps.gateway;
 
+import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.protocol.view.View;
@@ -52,6 +53,7 @@ public final class Descriptions {
     int needed = view.byzantine() ? view.faults() + 1 : 1;
     Map<Optional<ServiceDescription>, Integer> votes = new ConcurrentHashMap<>();
     AtomicInteger open = new AtomicInteger(view.size());
+    AtomicInteger refusals = new AtomicInteger();
     for (View.Member member : view.members()) {
       CompletableFuture<byte[]> answer =
           proxy.askOne(member.replica(), ServiceDescription.question());
@@ -61,7 +63,11 @@ public final class Descriptions {
             if (proxy.view().id() != view.id()) {
               return;
             }
-            if (failure == null
+            if (failure instanceof ForbiddenException forbidden) {
+              if (refusals.incrementAndGet() >= needed) {
+                agreed.completeExceptionally(forbidden);
+              }
+            } else if (failure == null
                 || (failure instanceof InvocationException e
                     && e.outcome() == InvocationException.Outcome.REFUSED)) {
               Optional<ServiceDescription> said =

@@ -56,7 +56,7 @@ public final class OpenIdIssuer implements User.Tokens, AutoCloseable {
   private static final int THREADS = 8;
   private static final int TIMEOUT_MILLIS = 5_000;
   private static final int DOCUMENT_BYTES = 1 << 20;
-  private static final Pattern SUBJECT = Pattern.compile("[^\\p{Cc}\\p{Cs}]{1,255}");
+  private static final Pattern SUBJECT = Pattern.compile("[ -~]{1,255}");
 
   /** No HMAC, whose key would be the public one. */
   private static final Set<JWSAlgorithm> ALGORITHMS =
@@ -209,7 +209,7 @@ public final class OpenIdIssuer implements User.Tokens, AutoCloseable {
     JWTClaimsSet claims = verified(token);
     String subject = claims.getSubject();
     if (subject == null || !SUBJECT.matcher(subject).matches()) {
-      throw refusal("its 'sub' must have 1 to 255 characters, without control characters");
+      throw refusal("its 'sub' must have 1 to 255 printable ASCII characters");
     } else if (claims.getExpirationTime() == null) {
       throw refusal("it has no 'exp'");
     }

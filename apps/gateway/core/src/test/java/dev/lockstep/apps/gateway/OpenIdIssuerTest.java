@@ -20,6 +20,7 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
+import dev.lockstep.api.Invoker;
 import dev.lockstep.http.Access;
 import dev.lockstep.http.EventStream;
 import dev.lockstep.http.Response;
@@ -116,6 +117,13 @@ class OpenIdIssuerTest {
                                 + " "
                                 + orders.incrementAndGet()
                                 + new String(call.body(), UTF_8))),
+            Route.post("/me", "me", "")
+                .accepts(byte[].class)
+                .blocking(
+                    call ->
+                        Response.text(
+                            new String(
+                                call.calls(new WhoCalls("")).invokeUnordered(new byte[0]), UTF_8))),
             Route.get("/events", "events", "")
                 .returnsText("text/event-stream")
                 .async(
@@ -224,6 +232,41 @@ class OpenIdIssuerTest {
     String large = "x".repeat(500_000);
     assertThat(post(request("/order", "a.b.c"), large)).startsWith("401");
     assertThat(post(request("/order", good), large)).isEqualTo("200 ann 3" + large);
+  }
+
+  /** Answers with the user for whom it calls. */
+  private record WhoCalls(String user) implements Invoker {
+    @Override
+    public Invoker onBehalfOf(String other) {
+      return new WhoCalls(other);
+    }
+
+    @Override
+    public byte[] invokeUnordered(byte[] operation) {
+      return ("user " + user).getBytes(UTF_8);
+    }
+
+    @Override
+    public byte[] invokeOrdered(byte[] operation) {
+      return invokeUnordered(operation);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> invokeOrderedAsync(byte[] operation) {
+      return invokeUnorderedAsync(operation);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> invokeUnorderedAsync(byte[] operation) {
+      return CompletableFuture.completedFuture(invokeUnordered(operation));
+    }
+  }
+
+  @Test
+  void theServiceLearnsTheUser() throws Exception {
+    start();
+    assertThat(post(request("/me", sign(claims("ann"), key)), "")).isEqualTo("200 user ann");
+    assertThat(post(request("/me", sign(claims("änn"), key)), "")).startsWith("401");
   }
 
   @Test
