@@ -1,6 +1,6 @@
 package dev.lockstep.testkit;
 
-import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.protocol.view.Access;
@@ -48,7 +48,7 @@ public final class AccessTable<O> {
    * @param roles besides {@code admin}, that the access policy must admit
    * @throws AssertionError if it decides otherwise, or a refused call changes the state
    */
-  public void check(O operation, AccessControlled.Kind kind, byte[] command, String... roles) {
+  public void check(O operation, CallKind kind, byte[] command, String... roles) {
     tried.add(operation);
     clients.forEach(
         (role, proxy) -> {
@@ -63,7 +63,7 @@ public final class AccessTable<O> {
         });
   }
 
-  private static boolean isRefused(ServiceProxy proxy, AccessControlled.Kind kind, byte[] command) {
+  private static boolean isRefused(ServiceProxy proxy, CallKind kind, byte[] command) {
     CompletableFuture<?> call =
         switch (kind) {
           case ORDERED -> proxy.invokeOrderedAsync(command);

@@ -1,5 +1,6 @@
 package dev.lockstep.apps.contract;
 
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.ClientIdentity;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Need;
@@ -105,7 +106,7 @@ public final class ContractService extends StoredQuotaService
 
   /** A contract can call any other, so no need is narrower than all keys. */
   @Override
-  protected List<Need> needs(int operation, ByteReader fields, Kind kind) {
+  protected List<Need> needs(int operation, ByteReader fields, CallKind kind) {
     if (operation >= Operation.values().length) {
       return kind.defaultNeeds();
     }

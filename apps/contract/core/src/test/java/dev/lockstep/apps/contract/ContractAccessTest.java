@@ -3,7 +3,7 @@ package dev.lockstep.apps.contract;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.Remote;
 import dev.lockstep.testkit.AccessTable;
@@ -42,8 +42,8 @@ class ContractAccessTest {
               case GET_DEPLOYERS, SET_DEPLOYERS, GET_LIMITS, SET_LIMITS ->
                   new String[] {"writer", "reader", "monitor"};
             };
-        table.check(operation, AccessControlled.Kind.ORDERED, command.toByteArray(), roles);
-        table.check(operation, AccessControlled.Kind.UNORDERED, command.toByteArray(), roles);
+        table.check(operation, CallKind.ORDERED, command.toByteArray(), roles);
+        table.check(operation, CallKind.UNORDERED, command.toByteArray(), roles);
       }
       assertThatThrownBy(() -> admin.setDeployers(Deployers.NONE.next(List.of()), new byte[0]))
           .hasMessageContaining("lockstep grant");

@@ -3,6 +3,7 @@ package dev.lockstep.apps.ledger;
 import dev.lockstep.api.AccessControlled;
 import dev.lockstep.api.Attesting;
 import dev.lockstep.api.BatchExecutable;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.DirectQueries;
 import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.Executable;
@@ -140,7 +141,7 @@ public sealed class Ledger
 
   /** Bytes that are no operation for this kind of call go to the service, which is asked then. */
   @Override
-  public List<Need> needs(byte[] command, Kind kind) {
+  public List<Need> needs(byte[] command, CallKind kind) {
     Operation operation = Operation.of(command);
     if (operation == null || !operation.isCalledAs(kind)) {
       return AccessControlled.of(service, command, kind);

@@ -1,6 +1,6 @@
 package dev.lockstep.apps.ledger;
 
-import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.ExecutionRule;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -79,13 +79,12 @@ enum Operation {
   }
 
   /** Whether the ledger itself answers it in such a call. */
-  boolean isCalledAs(AccessControlled.Kind kind) {
+  boolean isCalledAs(CallKind kind) {
     return switch (this) {
-      case CALL, SIZE, QUOTA ->
-          kind == AccessControlled.Kind.ORDERED || kind == AccessControlled.Kind.UNORDERED;
-      case APPEND, SET_QUOTA, AUDITORS, SET_AUDITORS -> kind == AccessControlled.Kind.ORDERED;
-      case TILE, FRONTIER, COMMANDS, COMPLETE -> kind == AccessControlled.Kind.DIRECT;
-      case HEAD -> kind == AccessControlled.Kind.ATTESTATION;
+      case CALL, SIZE, QUOTA -> kind == CallKind.ORDERED || kind == CallKind.UNORDERED;
+      case APPEND, SET_QUOTA, AUDITORS, SET_AUDITORS -> kind == CallKind.ORDERED;
+      case TILE, FRONTIER, COMMANDS, COMPLETE -> kind == CallKind.DIRECT;
+      case HEAD -> kind == CallKind.ATTESTATION;
     };
   }
 

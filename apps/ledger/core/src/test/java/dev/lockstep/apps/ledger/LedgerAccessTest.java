@@ -1,9 +1,9 @@
 package dev.lockstep.apps.ledger;
 
-import static dev.lockstep.api.AccessControlled.Kind.ATTESTATION;
-import static dev.lockstep.api.AccessControlled.Kind.DIRECT;
-import static dev.lockstep.api.AccessControlled.Kind.ORDERED;
-import static dev.lockstep.api.AccessControlled.Kind.UNORDERED;
+import static dev.lockstep.api.CallKind.ATTESTATION;
+import static dev.lockstep.api.CallKind.DIRECT;
+import static dev.lockstep.api.CallKind.ORDERED;
+import static dev.lockstep.api.CallKind.UNORDERED;
 import static dev.lockstep.apps.ledger.Tally.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

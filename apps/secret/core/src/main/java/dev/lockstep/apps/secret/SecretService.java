@@ -2,6 +2,7 @@ package dev.lockstep.apps.secret;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.DirectQueries;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Need;
@@ -114,16 +115,17 @@ public final class SecretService extends StoredQuotaService
   }
 
   @Override
-  public List<Need> needs(byte[] command, Kind kind) {
+  public List<Need> needs(byte[] command, CallKind kind) {
     // A member's key is public, and a share needs a recorded read.
-    return kind == Kind.DIRECT
+    return kind == CallKind.DIRECT
         ? List.of(Need.someKey(Need.READ).or(Need.someKey(Need.WRITE)).or(Need.someKey(CREATE)))
         : super.needs(command, kind);
   }
 
   /** A secret's owners and readers are checked besides. */
   @Override
-  protected List<Need> needs(int operation, ByteReader fields, Kind kind) throws RefusedException {
+  protected List<Need> needs(int operation, ByteReader fields, CallKind kind)
+      throws RefusedException {
     if (operation >= Operation.values().length) {
       return kind.defaultNeeds();
     }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.Enrolment;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.protocol.view.Access;
@@ -47,11 +47,10 @@ class SecretAccessTest {
             case RESUME, RESUMED, DECIDE, RULES -> new String[] {"writer", "reader", "monitor"};
           };
       byte[] command = DirectSecrets.command(operation).toByteArray();
-      table.check(operation, AccessControlled.Kind.ORDERED, command, roles);
-      table.check(operation, AccessControlled.Kind.UNORDERED, command, roles);
+      table.check(operation, CallKind.ORDERED, command, roles);
+      table.check(operation, CallKind.UNORDERED, command, roles);
     }
-    table.check(
-        Operation.READ, AccessControlled.Kind.DIRECT, ShareQueries.KEY_QUERY, "writer", "reader");
+    table.check(Operation.READ, CallKind.DIRECT, ShareQueries.KEY_QUERY, "writer", "reader");
   }
 
   @Test

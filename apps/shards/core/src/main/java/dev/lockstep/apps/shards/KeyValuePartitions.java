@@ -1,6 +1,7 @@
 package dev.lockstep.apps.shards;
 
 import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.ManagedService;
@@ -63,7 +64,7 @@ public final class KeyValuePartitions
   }
 
   @Override
-  public List<Need> needs(byte[] command, Kind kind) {
+  public List<Need> needs(byte[] command, CallKind kind) {
     return AccessControlled.of(store, command, kind);
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.lockstep.api.AccessControlled;
 import dev.lockstep.api.Attesting;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.DirectQueries;
 import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.Executable;
@@ -113,7 +114,7 @@ public sealed class Shard
   }
 
   @Override
-  public List<Need> needs(byte[] command, Kind kind) {
+  public List<Need> needs(byte[] command, CallKind kind) {
     Operation operation = Operation.of(command);
     if (operation == null) {
       return serviceNeeds(command, kind);
@@ -130,12 +131,12 @@ public sealed class Shard
     };
   }
 
-  private List<Need> serviceNeeds(byte[] command, Kind kind) {
+  private List<Need> serviceNeeds(byte[] command, CallKind kind) {
     KeyRange keys = service instanceof AccessControlled ? null : service.keysOf(command);
     return keys == null
         ? AccessControlled.of(service, command, kind)
         : List.of(
-            Need.range(kind == Kind.ORDERED ? Need.WRITE : Need.READ, keys.from(), keys.to()));
+            Need.range(kind == CallKind.ORDERED ? Need.WRITE : Need.READ, keys.from(), keys.to()));
   }
 
   /** The right on the range with which an operation's argument begins. */

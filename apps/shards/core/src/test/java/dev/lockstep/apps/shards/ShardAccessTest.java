@@ -3,7 +3,7 @@ package dev.lockstep.apps.shards;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.api.Need;
 import dev.lockstep.config.LimitsBuilder;
@@ -74,20 +74,11 @@ class ShardAccessTest {
                   ATTEST_READY ->
                   new String[] {"writer", "reader", "monitor"};
             };
-        table.check(operation, AccessControlled.Kind.ORDERED, command, roles);
+        table.check(operation, CallKind.ORDERED, command, roles);
       }
+      table.check(Operation.CALL, CallKind.ORDERED, Operation.CALL.with(get), "writer", "reader");
       table.check(
-          Operation.CALL,
-          AccessControlled.Kind.ORDERED,
-          Operation.CALL.with(get),
-          "writer",
-          "reader");
-      table.check(
-          Operation.LOAD,
-          AccessControlled.Kind.DIRECT,
-          Operation.LOAD.with(out -> {}),
-          "writer",
-          "reader");
+          Operation.LOAD, CallKind.DIRECT, Operation.LOAD.with(out -> {}), "writer", "reader");
 
       Groups asReader =
           new Groups(
@@ -98,7 +89,7 @@ class ShardAccessTest {
           .isInstanceOf(ForbiddenException.class)
           .hasMessageContaining("lockstep grant");
 
-      assertThat(cluster.service(0).needs(Operation.CALL.with(put), AccessControlled.Kind.ORDERED))
+      assertThat(cluster.service(0).needs(Operation.CALL.with(put), CallKind.ORDERED))
           .extracting(Need::from)
           .containsExactly(KEY);
     }

@@ -1,6 +1,7 @@
 package dev.lockstep.apps.ledger.notary;
 
 import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.ExecutionRule;
 import dev.lockstep.api.ManagedService;
@@ -130,7 +131,7 @@ public final class NotaryService
   }
 
   @Override
-  public List<Need> needs(byte[] command, Kind kind) {
+  public List<Need> needs(byte[] command, CallKind kind) {
     if (is(NotaryWire.Request.CHANGE, command) || is(NotaryWire.Request.IMPORT, command)) {
       return List.of(); // the managers' approval decides
     } else if (!isRead(command)) {

@@ -3,7 +3,7 @@ package dev.lockstep.apps.ledger.notary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.RequestVerifier;
 import dev.lockstep.apps.ledger.Ledger;
@@ -74,7 +74,7 @@ class NotaryAccessTest {
               case PERMISSION, STATUS, CHANGE, IMPORT ->
                   new String[] {"writer", "reader", "monitor"};
             };
-        table.check(request, AccessControlled.Kind.ORDERED, command, roles);
+        table.check(request, CallKind.ORDERED, command, roles);
       }
       assertThat(ledger.size()).as("only the admin's commit made an entry").isOne();
       assertThat(notary.consumed(STATE)).as("the earlier list decides nothing").isPresent();
