@@ -1,12 +1,16 @@
 package dev.lockstep.cli.etcd;
 
+import dev.lockstep.apps.etcd.gateway.StoreClient;
 import dev.lockstep.apps.etcd.store.EtcdService;
 import dev.lockstep.apps.etcd.store.StoreParameters;
 import dev.lockstep.cli.Application;
 import dev.lockstep.cli.CoreCommand;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.ManagerCommand;
+import dev.lockstep.launch.GroupSession;
 import dev.lockstep.launch.ProcessSpec;
+import dev.lockstep.protocol.view.Access;
+import dev.lockstep.protocol.view.AccessRule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,6 +53,20 @@ public final class EtcdApplication implements Application {
           }
 
           @Override
+          public List<AccessRule> foundingRules(Map<String, String> named) {
+            return List.of(AccessRule.of(AccessRule.role(Access.WRITER), EtcdService.COMPACT));
+          }
+
+          @Override
+          public List<AccessRule> presentRights(GroupSession group) throws IOException {
+            try {
+              return StoreRights.of(StoreArgument.policy(new StoreClient(group.proxy())));
+            } catch (IllegalArgumentException e) {
+              throw new IOException("a rule of the store cannot be kept: " + e.getMessage(), e);
+            }
+          }
+
+          @Override
           public void checkCommand(CoreCommand command, Path folder) throws IOException {
             if (command == CoreCommand.CLIENT) {
               throw new IOException(
@@ -65,7 +83,7 @@ public final class EtcdApplication implements Application {
           public List<String> restoreWarnings() {
             return List.of(
                 "Restart all gateways. The etcd revision jumps ahead and its history is compacted, so that watchers list again.",
-                "The access rules, the quota and the retention go back to those of the backup. Check them with 'lockstep etcd status'.");
+                "The quota and the retention go back to those of the backup. Check them with 'lockstep etcd status'.");
           }
         });
   }

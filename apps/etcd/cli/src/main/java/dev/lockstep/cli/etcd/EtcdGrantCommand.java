@@ -1,19 +1,23 @@
 package dev.lockstep.cli.etcd;
 
-import com.google.protobuf.ByteString;
-import dev.lockstep.apps.etcd.proto.AccessRule;
-import dev.lockstep.apps.etcd.proto.Policy;
-import dev.lockstep.apps.etcd.store.AccessRules;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.lockstep.api.Need;
+import dev.lockstep.apps.etcd.store.EtcdService;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.Main;
+import dev.lockstep.cli.access.AccessEditor;
+import dev.lockstep.cli.access.RightHolders;
+import dev.lockstep.cli.managers.ApprovalOptions;
 import dev.lockstep.config.ClusterDirectory;
-import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.view.Access;
+import dev.lockstep.protocol.view.AccessRule;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,9 +31,7 @@ import picocli.CommandLine.Spec;
     name = "grant",
     description = {
       "Set what a client may do with the keys under a prefix.",
-      "A client has the rights of all its rules and of those for 'everyone'. A new store lets"
-          + " everyone do everything, until 'grant DIR everyone none'. It needs the managers'"
-          + " approval."
+      "It edits the group's access policy, as 'lockstep grant --only' does, and needs the managers' approval. A client has the rights of all rules for its roles, for itself and for 'everyone'."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -43,7 +45,7 @@ final class EtcdGrantCommand implements Callable<Integer> {
       paramLabel = "CLIENT",
       description =
           "A name from 'lockstep client-cert', an identity like c12ab-34cd, 'client' for the first"
-              + " client, or 'everyone'.")
+              + " client, role:NAME, or 'everyone'.")
   private String client;
 
   @Parameters(
@@ -61,7 +63,7 @@ final class EtcdGrantCommand implements Callable<Integer> {
       description = "The keys of the rule (default: all).")
   private String prefix;
 
-  @Mixin private PolicyEditor editor;
+  @Mixin private ApprovalOptions approval;
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -69,61 +71,45 @@ final class EtcdGrantCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    AccessRule rule = rule();
-    editor.change(store, policy -> replace(policy, rule)).ifPresent(this::report);
+    List<String> given = rights();
+    store.open();
+    String subject = AccessEditor.subject(ClusterDirectory.open(store.directory()), client);
+    Bytes keys = new Bytes(prefix.getBytes(UTF_8));
+    RightHolders.carryOut(
+            store,
+            approval,
+            spec.commandLine().getOut(),
+            access -> edit(access, subject, keys, given))
+        .ifPresent(this::report);
     return 0;
   }
 
-  private AccessRule rule() throws IOException {
-    AccessRule.Builder rule = AccessRule.newBuilder().setPrefix(ByteString.copyFromUtf8(prefix));
-    if (rule.getPrefix().size() > AccessRules.MAX_PREFIX_BYTES) {
-      throw new IOException("--prefix has more than " + AccessRules.MAX_PREFIX_BYTES + " bytes");
-    }
+  private List<String> rights() throws IOException {
     String words = rights.strip().toLowerCase(Locale.ROOT);
-    for (String right : words.equals("none") ? new String[0] : words.split(",", -1)) {
-      switch (right.strip()) {
-        case "read" -> rule.setRead(true);
-        case "write" -> rule.setWrite(true);
-        case "compact" -> rule.setCompact(true);
-        default ->
-            throw new IOException(
-                "RIGHTS is '" + rights + "' but must be 'none', or like read,write,compact");
-      }
+    List<String> given =
+        words.equals("none")
+            ? List.of()
+            : Stream.of(words.split(",", -1)).map(String::strip).toList();
+    if (!List.of(Need.READ, Need.WRITE, EtcdService.COMPACT).containsAll(given)) {
+      throw new IOException(
+          "RIGHTS is '" + rights + "' but must be 'none', or like read,write,compact");
     }
-    if (!client.equals(RuleText.EVERYONE)) {
-      ClientId id = ClusterDirectory.open(store.directory()).clientId(client);
-      rule.setClient(AccessRules.identity(new UUID(id.high(), id.low())));
-    }
-    return rule.build();
+    return given;
   }
 
-  private static void replace(Policy.Builder policy, AccessRule rule) {
-    List<AccessRule> rules = new ArrayList<>(policy.getRulesList());
-    boolean existed =
-        rules.removeIf(
-            old ->
-                old.getClient().equals(rule.getClient())
-                    && old.getPrefix().equals(rule.getPrefix()));
-    if (rule.getRead() || rule.getWrite() || rule.getCompact()) {
-      rules.add(rule);
-    } else if (!existed) {
+  /** A store that is closed already may be closed again. */
+  private static Access edit(Access access, String subject, Bytes keys, List<String> given) {
+    boolean closes = subject.equals(AccessRule.EVERYBODY) && keys.length() == 0;
+    if (given.isEmpty() && !closes && AccessEditor.rightsOf(access, subject, keys).isEmpty()) {
       throw new CommandFailure(
           "this client has no rule for exactly this prefix; see 'lockstep etcd status'");
     }
-    if (rules.size() > AccessRules.MAX_RULES) {
-      throw new CommandFailure("a store has at most " + AccessRules.MAX_RULES + " rules");
-    }
-    policy.clearRules().addAllRules(rules);
+    return StoreRights.with(access, subject, keys, given);
   }
 
-  private void report(Policy policy) {
-    EtcdCommand.say(spec, "%s", RuleText.describe(policy));
-    boolean isOpen =
-        policy.getRulesList().stream()
-            .anyMatch(
-                rule ->
-                    rule.getClient().isEmpty() && rule.getPrefix().isEmpty() && rule.getWrite());
-    if (isOpen) {
+  private void report(List<AccessRule> rules) {
+    EtcdCommand.say(spec, "%s", StoreRights.describe(rules));
+    if (new RightHolders(Need.WRITE).among(rules).contains(AccessRule.EVERYBODY)) {
       EtcdCommand.say(
           spec,
           "WARNING: every client may write all keys, until 'lockstep etcd grant DIR everyone none'.");

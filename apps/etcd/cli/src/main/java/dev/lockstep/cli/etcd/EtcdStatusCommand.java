@@ -8,8 +8,11 @@ import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.Units;
+import dev.lockstep.protocol.view.Access;
+import dev.lockstep.protocol.view.AccessRule;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
@@ -47,10 +50,15 @@ final class EtcdStatusCommand implements Callable<Integer> {
       Reply reply = StoreArgument.await(client.status());
       Policy policy = StoreArgument.policy(client);
       boolean isFull = client.isFull(reply.getStatus());
+      List<AccessRule> rules =
+          proxy.view().access().map(Access::rules).orElseGet(() -> StoreRights.of(policy));
       if (json) {
-        Json.print(spec.commandLine().getOut(), summary(reply, policy, isFull));
+        Map<String, Object> summary = summary(reply, policy, isFull);
+        summary.put("rules", rules.stream().map(StoreRights::fields).toList());
+        Json.print(spec.commandLine().getOut(), summary);
       } else {
         print(reply, policy, isFull);
+        EtcdCommand.say(spec, "%s", StoreRights.describe(rules));
       }
     }
     return 0;
@@ -69,7 +77,6 @@ final class EtcdStatusCommand implements Callable<Integer> {
     summary.put("retentionRevisions", policy.getRetention().getRevisions());
     summary.put("retentionSeconds", policy.getRetention().getMicros() / 1e6);
     summary.put("importing", status.getImporting());
-    summary.put("rules", policy.getRulesList().stream().map(RuleText::fields).toList());
     return summary;
   }
 
@@ -94,6 +101,5 @@ final class EtcdStatusCommand implements Callable<Integer> {
     if (status.getImporting()) {
       EtcdCommand.say(spec, "It serves nothing until 'lockstep etcd import' has finished.");
     }
-    EtcdCommand.say(spec, "%s", RuleText.describe(policy));
   }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/** Replaces the store's quota, retention and access rules. */
+/** Replaces the store's quota and retention. */
 @NullMarked
 record SetPolicy(Policy policy) implements ManagerCommand {
   static Optional<ManagerCommand> of(byte[] statement) {
@@ -32,7 +32,8 @@ record SetPolicy(Policy policy) implements ManagerCommand {
             + "\n"
             + EtcdRetentionCommand.describe(policy.getRetention())
             + "\n"
-            + RuleText.describe(policy))
+            + "The following count only until the group has an access policy.\n"
+            + StoreRights.describe(StoreRights.of(policy)))
         .lines()
         .toList();
   }

@@ -1,5 +1,6 @@
 package dev.lockstep.cli.etcd;
 
+import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.apps.etcd.gateway.StoreClient;
 import dev.lockstep.apps.etcd.proto.Command;
 import dev.lockstep.apps.etcd.proto.Policy;
@@ -42,6 +43,9 @@ final class StoreArgument extends ApplicationArgument {
     try {
       return StoreClient.await(call);
     } catch (EtcdException e) {
+      if (e.getCause() instanceof ForbiddenException forbidden) {
+        throw forbidden;
+      }
       throw new CommandFailure(
           switch (e.error()) {
             case TIMED_OUT -> "the group did not answer in time; see 'lockstep status'";

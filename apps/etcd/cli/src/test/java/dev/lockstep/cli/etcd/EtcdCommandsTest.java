@@ -82,14 +82,30 @@ class EtcdCommandsTest {
   }
 
   @Test
+  @Tag("integration")
+  void theRulesOfAnEarlierStoreBecomeThoseOfItsAccessPolicy() {
+    init("--replicas 1 --founded-under 2");
+    group.ok("up @g");
+    assertThat(group.refused("etcd grant @g everyone none")).contains("lockstep upgrade");
+    group.ok("upgrade @g --yes");
+    assertThat(group.ok("etcd status @g")).contains("everybody: compact, read, write");
+    group.ok("etcd grant @g everyone none");
+    assertThat(group.ok("etcd grant @g c1-2 read,compact --prefix /shop/"))
+        .contains("client c1-2: read under '/shop/'", "client c1-2: compact")
+        .doesNotContain("everybody");
+  }
+
+  @Test
   @Tag("slow")
   void grantsAndTheQuotaTakeEffect() throws Exception {
     EtcdShell.assumeInstalled("etcdctl");
     init("--replicas 1");
     up();
-    assertThat(group.ok("etcd grant @g client read,write --prefix /shop/")).contains("WARNING");
-    assertThat(group.ok("etcd grant @g everyone none")).doesNotContain("WARNING", "everyone");
-    assertThat(group.refused("etcd grant @g everyone none")).contains("no rule");
+    assertThat(group.ok("etcd grant @g everyone read,write")).contains("WARNING");
+    assertThat(group.ok("etcd grant @g everyone none")).doesNotContain("WARNING", "everybody");
+    assertThat(group.refused("etcd grant @g client none")).contains("no rule");
+    group.ok("etcd grant @g client read,write --prefix /shop/");
+    group.ok("etcd grant @g role:admin none");
     assertThat(shell.run("etcdctl put /shop/a 1; ! etcdctl put /bank/a 1"))
         .contains("etcdserver: permission denied");
     assertThat(group.refused("etcd quota @g 1TiB")).contains("-Xmx", "--force");
@@ -98,7 +114,7 @@ class EtcdCommandsTest {
     group.ok("etcd quota @g 1KiB");
     assertThat(shell.run("! etcdctl put /shop/a " + "v".repeat(1000)))
         .contains("database space exceeded");
-    assertThat(group.json("etcd status @g").at("/rules/0/prefix").asText()).isEqualTo("/shop/");
+    assertThat(group.json("etcd status @g").findValuesAsText("prefix")).contains("/shop/");
     assertThat(group.ok("etcd status @g/client")).contains("Revision 2", "quota of 1 KiB");
     assertThat(group.ok("etcd down @g")).contains("gateway: ended", "replica 0: ended");
   }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Access rules, which the store checks whatever a gateway sends. */
+/** The store's own rules in a group without an access policy, whatever a gateway sends. */
 @Timeout(120)
 class AccessTest {
   private static final EtcdError DENIED = EtcdError.PERMISSION_DENIED;

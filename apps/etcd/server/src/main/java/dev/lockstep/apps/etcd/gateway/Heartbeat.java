@@ -3,6 +3,7 @@ package dev.lockstep.apps.etcd.gateway;
 import dev.lockstep.apps.etcd.proto.Command;
 import dev.lockstep.apps.etcd.proto.StoreStatus;
 import dev.lockstep.apps.etcd.proto.Tick;
+import dev.lockstep.apps.etcd.store.EtcdError;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -83,6 +84,9 @@ final class Heartbeat {
                 }
                 subscribedAt = subscribes ? System.nanoTime() : subscribedAt;
                 pause = pauseAfter(reply.getStatus(), isOrdered);
+              } else if (Calls.error(failure) == EtcdError.PERMISSION_DENIED) {
+                firstAnswer.complete(null);
+                hub.denyAll();
               }
               next = loop.schedule(this::beat, isHurried ? 0 : pause, TimeUnit.MICROSECONDS);
             },

@@ -2,6 +2,7 @@ package dev.lockstep.apps.etcd.gateway;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.api.DiskFullException;
+import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.apps.etcd.proto.Command;
@@ -12,12 +13,16 @@ import dev.lockstep.apps.etcd.proto.Tick;
 import dev.lockstep.apps.etcd.store.EtcdError;
 import dev.lockstep.apps.etcd.store.EtcdException;
 import dev.lockstep.apps.etcd.store.EtcdRule;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends commands to the store. Futures fail with an {@link EtcdException}. A write is sent again
@@ -29,6 +34,8 @@ public final class StoreClient {
   private static final long MOVING_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final Logger LOG = LoggerFactory.getLogger(StoreClient.class);
+  private static final int MAX_EXPLAINED = 16;
   private static final int MAX_ATTEMPTS = 20;
   private static final int RETRY_MILLIS = 10;
 
@@ -39,6 +46,7 @@ public final class StoreClient {
 
   private final Invoker invoker;
   private final MemoryBudget memory;
+  private final Set<String> explained = ConcurrentHashMap.newKeySet();
   private final AtomicLong revision = new AtomicLong();
   private final AtomicInteger writes = new AtomicInteger();
   private volatile long movedAt = System.nanoTime() - MOVING_NANOS;
@@ -212,6 +220,10 @@ public final class StoreClient {
     }
 
     private void unanswered(Throwable failure) {
+      if (failure instanceof ForbiddenException forbidden) {
+        denied(forbidden);
+        return;
+      }
       if (!(failure instanceof InvocationException known)) {
         fail(failure);
         return;
@@ -224,6 +236,15 @@ public final class StoreClient {
                 known instanceof DiskFullException ? EtcdError.NO_SPACE : EtcdError.TOO_LARGE;
             default -> EtcdError.TIMED_OUT;
           });
+    }
+
+    /** etcd's clients compare the error's text, so the remedy goes to the log. */
+    private void denied(ForbiddenException forbidden) {
+      answeredAt = System.nanoTime();
+      if (explained.size() < MAX_EXPLAINED && explained.add(forbidden.toString())) {
+        LOG.warn("Permission denied: {}", forbidden.getMessage());
+      }
+      fail(new EtcdException(EtcdError.PERMISSION_DENIED, forbidden));
     }
 
     private void retryOrFail(boolean mayRetry, EtcdError error) {

@@ -301,6 +301,11 @@ final class WatchHub {
     }
   }
 
+  /** The gateway's client has lost all rights, so no read would name the denied watchers. */
+  void denyAll() {
+    List.copyOf(watchers.all()).forEach(watcher -> cancel(watcher, EtcdError.PERMISSION_DENIED, 0));
+  }
+
   private void cancel(EventFetch fetch, KeySpan span, EtcdError error) {
     fetch.watchers.getOrDefault(span, List.of()).forEach(watcher -> cancel(watcher, error, 0));
   }

@@ -12,14 +12,17 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
-/** The policy that the group's managers set: access rules, quota and retention. Immutable. */
+/**
+ * What the group's managers set: the quota, the retention, and the access rules of a group without
+ * an access policy. Immutable.
+ */
 @NullMarked
 public final class AccessRules {
   /** The most rules in a policy. */
-  public static final int MAX_RULES = 1024;
+  private static final int MAX_RULES = 1024;
 
   /** The longest prefix of a rule. */
-  public static final int MAX_PREFIX_BYTES = 256;
+  private static final int MAX_PREFIX_BYTES = 256;
 
   private static final int ID_BYTES = 16;
 
@@ -41,7 +44,7 @@ public final class AccessRules {
     others = rights(ByteString.EMPTY);
   }
 
-  /** The policy of a new store: every client of the group may do everything. */
+  /** Without an access policy, every client of a new store may do everything. */
   static AccessRules initial(long quotaBytes, Retention retention) {
     Policy.Builder policy =
         Policy.newBuilder()

@@ -1,6 +1,7 @@
 package dev.lockstep.apps.etcd.store;
 
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** A request that failed in a way that etcd clients know. It has no stack trace. */
 @NullMarked
@@ -11,7 +12,12 @@ public final class EtcdException extends RuntimeException {
 
   /** The message is the error's text. */
   public EtcdException(EtcdError error) {
-    super(error.text(), null, false, false);
+    this(error, null);
+  }
+
+  /** The same with a cause that says more than etcd's clients may be told. */
+  public EtcdException(EtcdError error, @Nullable Throwable cause) {
+    super(error.text(), cause, false, false);
     this.error = error;
   }
 

@@ -1,11 +1,14 @@
 package dev.lockstep.apps.etcd.store;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.lockstep.api.AccessControlled;
 import dev.lockstep.api.BatchExecutable;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.ExecutionRule;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Need;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.ServiceCondition;
@@ -42,10 +45,14 @@ public final class EtcdService
         ServiceWarnings,
         ServiceHealth,
         VersionedService,
-        DiskReserve {
+        DiskReserve,
+        AccessControlled {
 
   /** The newest version. {@link EtcdRule} says what each one changes. */
   public static final int VERSION = 3;
+
+  /** The right to compact the history of all keys. */
+  public static final String COMPACT = "compact";
 
   private final List<Long> restores;
 
@@ -84,6 +91,15 @@ public final class EtcdService
   @Override
   public void setApprovals(Approvals given) {
     approvals = given;
+  }
+
+  @Override
+  public List<Need> needs(byte[] command, CallKind kind) {
+    try {
+      return Needs.of(Command.parseFrom(command));
+    } catch (InvalidProtocolBufferException malformed) {
+      return kind.defaultNeeds();
+    }
   }
 
   @Override
@@ -135,7 +151,7 @@ public final class EtcdService
   @Override
   public byte[] reply(MessageContext context, byte[] command, byte[] result, Outbox outbox) {
     if (hintFrom != 0) {
-      Hints.push(state, hintFrom, outbox);
+      Hints.push(state, hintFrom, context.permissionsOrNull() != null, outbox);
       hintFrom = 0;
     }
     return result;

@@ -1,10 +1,12 @@
 package dev.lockstep.apps.etcd.store;
 
+import dev.lockstep.api.Need;
 import dev.lockstep.apps.etcd.proto.Event;
 import dev.lockstep.apps.etcd.proto.EventsPage;
 import dev.lockstep.apps.etcd.proto.EventsQuery;
 import dev.lockstep.apps.etcd.proto.KeySpan;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
@@ -46,12 +48,12 @@ public final class EventReader {
 
   /** {@code oldest} is the first revision that may be read. */
   static EventsPage read(
-      Keyspace keys, Rights rights, Allowance allowance, EventsQuery query, long oldest) {
+      Keyspace keys, Predicate<Need> rights, Allowance allowance, EventsQuery query, long oldest) {
     EtcdError.MALFORMED.unless(query.getSpansCount() <= MAX_SPANS);
     allowance.visit(query.getSpansCount());
     List<Integer> denied =
         IntStream.range(0, query.getSpansCount())
-            .filter(i -> !rights.read.covers(range(query.getSpans(i))))
+            .filter(i -> !rights.test(range(query.getSpans(i)).need(Need.READ)))
             .boxed()
             .toList();
     if (!denied.isEmpty() || query.getSpansCount() == 0) {

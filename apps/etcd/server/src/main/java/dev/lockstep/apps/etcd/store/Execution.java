@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Need;
 import dev.lockstep.apps.etcd.proto.Command;
 import dev.lockstep.apps.etcd.proto.CommandOptions;
 import dev.lockstep.apps.etcd.proto.DeferredRead;
@@ -20,6 +21,7 @@ import dev.lockstep.apps.etcd.proto.Tick;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /** Checks and executes one command. */
@@ -32,7 +34,7 @@ final class Execution {
   private final MessageContext context;
   private final Allowance allowance;
   private final ManagedService.Approvals approvals;
-  private final Rights rights;
+  private final Predicate<Need> rights;
   private final Reply.Builder reply = Reply.newBuilder();
   private CommandOptions options = CommandOptions.getDefaultInstance();
 
@@ -45,7 +47,8 @@ final class Execution {
     this.context = context;
     this.allowance = state.scale(allowance);
     this.approvals = approvals;
-    rights = state.rules.of(context.client());
+    rights =
+        context.permissionsOrNull() == null ? state.rules.of(context.client()) : context::allows;
   }
 
   Reply run(byte[] bytes) {
@@ -86,7 +89,7 @@ final class Execution {
       case GET_POLICY -> reply.setPolicy(state.rules.policy());
       case SET_POLICY -> setPolicy(command.getSetPolicy());
       case IMPORT_PART -> {
-        EtcdError.PERMISSION_DENIED.unless(rights.compact && rights.write.covers(KeyRange.ALL));
+        requireRights(command);
         Importer.apply(state, command.getImportPart(), context.client(), allowance);
       }
       default -> {
@@ -95,6 +98,12 @@ final class Execution {
         serve(command);
       }
     }
+  }
+
+  /** Under an access policy the replica has checked them. */
+  private void requireRights(Command command) {
+    EtcdError.PERMISSION_DENIED.unless(
+        context.permissionsOrNull() != null || Needs.of(command).stream().allMatch(rights));
   }
 
   private static boolean isRead(Command command) {
@@ -108,35 +117,46 @@ final class Execution {
 
   private void serve(Command command) {
     switch (command.getKindCase()) {
-      case RANGE -> range(command.getRange());
+      case RANGE -> {
+        RequestChecks.check(command.getRange().getRequest());
+        requireRights(command);
+        range(command.getRange());
+      }
       case PUT -> {
         RequestChecks.check(command.getPut());
-        rights.require(command.getPut());
+        requireRights(command);
         transact(transaction -> reply.setPut(transaction.put(command.getPut())));
       }
       case DELETE -> {
         RequestChecks.check(command.getDelete());
-        rights.require(command.getDelete());
+        requireRights(command);
         transact(transaction -> transaction.delete(command.getDelete()).setIn(reply));
       }
       case TXN -> {
         RequestChecks.check(command.getTxn());
-        rights.require(command.getTxn());
+        requireRights(command);
         transact(transaction -> reply.setTxn(transaction.txn(command.getTxn())));
       }
       case COMPACT -> {
-        EtcdError.PERMISSION_DENIED.unless(rights.compact);
+        requireRights(command);
         state.compact(command.getCompact().getRevision(), command.getCompact().getPhysical());
         reply.setStatus(state.status());
       }
-      case GRANT -> grant(command.getGrant());
+      case GRANT -> {
+        requireRights(command);
+        grant(command.getGrant());
+      }
       case REVOKE -> revoke(state.leases.require(command.getRevoke().getId()));
       case KEEP_ALIVE -> keepAlive(command.getKeepAlive().getId());
-      case TIME_TO_LIVE -> timeToLive(command.getTimeToLive());
-      case LEASES -> listLeases();
-      case CHECK_WATCH ->
-          rights.requireRead(
-              command.getCheckWatch().getKey(), command.getCheckWatch().getRangeEnd());
+      case TIME_TO_LIVE -> {
+        requireRights(command);
+        timeToLive(command.getTimeToLive());
+      }
+      case LEASES -> {
+        requireRights(command);
+        listLeases();
+      }
+      case CHECK_WATCH -> requireRights(command);
       case EVENTS ->
           reply.setEvents(
               EventReader.read(state.keys, rights, allowance, command.getEvents(), oldest()));
@@ -163,8 +183,6 @@ final class Execution {
 
   private void range(RangeQuery query) {
     RangeRequest request = query.getRequest();
-    RequestChecks.check(request);
-    rights.requireRead(request.getKey(), request.getRangeEnd());
     RangeReader.checkRevision(state.keys, Math.max(0, request.getRevision()), oldest());
     EtcdError.MALFORMED.unless(options.getChanges() >= 0);
     reply.setRange(
@@ -173,7 +191,7 @@ final class Execution {
   }
 
   private void tick(Tick tick) {
-    if (tick.getSubscribe() && rights.any) {
+    if (tick.getSubscribe() && rights.test(Needs.ANY_RIGHT)) {
       state.subscribe(context.client());
     }
     if (options.getReleases() > 0 && context.isOrdered()) {
@@ -189,11 +207,14 @@ final class Execution {
             AccessRules.statement(change.getPolicy()), change.getApproval().toByteArray()));
     Policy policy = Policy.parseFrom(change.getPolicy());
     EtcdError.SUPERSEDED.unless(policy.getSerial() == state.rules.policy().getSerial() + 1);
+    // Under an access policy, other rules would have no effect.
+    EtcdError.PERMISSION_DENIED.unless(
+        context.permissionsOrNull() == null
+            || policy.getRulesList().equals(state.rules.policy().getRulesList()));
     state.rules = new AccessRules(policy);
   }
 
   private void grant(LeaseGrantRequest request) {
-    EtcdError.PERMISSION_DENIED.unless(rights.write.isNotEmpty());
     state.requireSpace(Leases.BYTES);
     long id = request.getId();
     Random random = context.random();
@@ -221,7 +242,6 @@ final class Execution {
   }
 
   private void timeToLive(LeaseTimeToLiveRequest request) {
-    EtcdError.PERMISSION_DENIED.unless(rights.any);
     LeaseTimeToLiveResponse.Builder response =
         LeaseTimeToLiveResponse.newBuilder().setId(request.getId()).setTtl(-1);
     Leases.Lease lease = state.leases.get(request.getId());
@@ -231,7 +251,7 @@ final class Execution {
     if (lease != null && request.getKeys()) {
       allowance.visitInBulk(state.leases.keysOf(lease.id()).size());
       for (byte[] key : state.leases.keysOf(lease.id())) {
-        EtcdError.PERMISSION_DENIED.unless(rights.read.contains(key));
+        EtcdError.PERMISSION_DENIED.unless(rights.test(Need.key(Need.READ, key)));
         allowance.send(key.length);
         response.addKeys(UnsafeByteOperations.unsafeWrap(key));
       }
@@ -240,7 +260,6 @@ final class Execution {
   }
 
   private void listLeases() {
-    EtcdError.PERMISSION_DENIED.unless(rights.any);
     allowance.visitInBulk(state.leases.size());
     LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder();
     state.leases.all().forEach(each -> response.addLeasesBuilder().setId(each.id()));

@@ -2,7 +2,9 @@ package dev.lockstep.apps.etcd.store;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.lockstep.api.Need;
 import dev.lockstep.api.Replier;
+import dev.lockstep.api.RestrictedPush;
 import dev.lockstep.apps.etcd.proto.ChangedKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -10,11 +12,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * The pushes after one batch. Each has the new revision, as 8 bytes. From rules version 2 on the
  * changed keys follow, unless they are too many, so that a gateway need not read for other keys.
+ * Under an access policy, only a gateway that may read all keys gets them.
  */
 @NullMarked
 final class Hints {
@@ -37,13 +41,18 @@ final class Hints {
   }
 
   /** {@code from} is the first revision of the batch. */
-  static void push(StoreState state, long from, Replier.Outbox outbox) {
+  static void push(StoreState state, long from, boolean hasPolicy, Replier.Outbox outbox) {
     if (state.subscribers.isEmpty()) {
       return;
     }
     Hints hints = new Hints(state, from);
     boolean hasKeys = !state.hasFirstRules() && from >= state.keys.floor() && hints.collect();
     byte[] revision = ByteBuffer.allocate(Long.BYTES).putLong(state.keys.revision()).array();
+    if (hasPolicy && hasKeys) {
+      byte[] push = RestrictedPush.wrap(hints.with(revision, any -> true), revision.length);
+      state.subscribers.keySet().forEach(gateway -> outbox.push(gateway, push));
+      return;
+    }
     Map<Rights, byte[]> made = new HashMap<>();
     for (UUID gateway : state.subscribers.keySet()) {
       outbox.push(
@@ -67,13 +76,13 @@ final class Hints {
     return room >= 0;
   }
 
-  private byte[] with(byte[] revision, Rights rights) {
+  private byte[] with(byte[] revision, Predicate<Need> rights) {
     ChangedKeys.Builder changed =
         ChangedKeys.newBuilder()
             .setFromRevision(from)
             .setPolicySerial(state.rules.policy().getSerial());
     for (byte[] key : keys) {
-      if (rights.read.contains(key)) {
+      if (rights.test(Need.key(Need.READ, key))) {
         changed.addKeys(UnsafeByteOperations.unsafeWrap(key));
       }
     }

@@ -1,6 +1,7 @@
 package dev.lockstep.apps.etcd.store;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.api.Need;
 import java.util.Arrays;
 import java.util.Comparator;
 import org.jspecify.annotations.NullMarked;
@@ -13,7 +14,6 @@ public final class KeyRange {
   public static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   static final Comparator<byte[]> ORDER = Arrays::compareUnsigned;
-  static final KeyRange ALL = new KeyRange(new byte[0], null);
 
   final byte[] from;
 
@@ -49,6 +49,10 @@ public final class KeyRange {
   /** The least key that is greater than this one. */
   static byte[] successor(byte[] key) {
     return Arrays.copyOf(key, key.length + 1);
+  }
+
+  Need need(String right) {
+    return Need.range(right, from, to);
   }
 
   public boolean isEmpty() {

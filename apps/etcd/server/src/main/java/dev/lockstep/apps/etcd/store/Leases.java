@@ -1,5 +1,6 @@
 package dev.lockstep.apps.etcd.store;
 
+import dev.lockstep.api.Need;
 import dev.lockstep.services.command.SnapshotInput;
 import dev.lockstep.services.tree.CowTree;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -143,25 +145,24 @@ final class Leases {
     attach(change.now());
   }
 
-  /** Whether the set holds all keys of the lease. */
-  boolean isCovered(Lease lease, RangeSet set, Allowance allowance) {
+  private boolean mayWriteAllKeys(Lease lease, Predicate<Need> rights, Allowance allowance) {
     NavigableSet<byte[]> own = keysOf(lease.id());
-    if (own.isEmpty() || set.covers(new KeyRange(own.first(), KeyRange.successor(own.last())))) {
+    if (rights.test(Need.range(Need.WRITE, own.first(), KeyRange.successor(own.last())))) {
       return true;
     }
     allowance.visitInBulk(own.size());
-    return own.stream().allMatch(set::contains);
+    return own.stream().allMatch(key -> rights.test(Need.key(Need.WRITE, key)));
   }
 
   /**
    * Renewing, revoking and attaching to a lease need write access to all its keys. A lease without
    * keys belongs to the client that made it, and to those who may write everything.
    */
-  void requireControl(Lease lease, UUID client, Rights rights, Allowance allowance) {
+  void requireControl(Lease lease, UUID client, Predicate<Need> rights, Allowance allowance) {
     EtcdError.PERMISSION_DENIED.unless(
         keysOf(lease.id()).isEmpty()
-            ? lease.owner().equals(client) || rights.write.covers(KeyRange.ALL)
-            : isCovered(lease, rights.write, allowance));
+            ? lease.owner().equals(client) || rights.test(Need.all(Need.WRITE))
+            : mayWriteAllKeys(lease, rights, allowance));
   }
 
   StorePart snapshot() {

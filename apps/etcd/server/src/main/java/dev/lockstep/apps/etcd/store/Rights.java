@@ -1,24 +1,20 @@
 package dev.lockstep.apps.etcd.store;
 
-import com.google.protobuf.ByteString;
+import dev.lockstep.api.Need;
 import dev.lockstep.apps.etcd.proto.AccessRule;
-import dev.lockstep.apps.etcd.proto.DeleteRangeRequest;
-import dev.lockstep.apps.etcd.proto.PutRequest;
-import dev.lockstep.apps.etcd.proto.RequestOp;
-import dev.lockstep.apps.etcd.proto.TxnRequest;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
-/** What one client may do: the union of its rules. */
+/** What one client may do in a group without an access policy: the union of its rules. */
 @NullMarked
-final class Rights {
-  final RangeSet read;
-  final RangeSet write;
-  final boolean compact;
+final class Rights implements Predicate<Need> {
+  private final RangeSet read;
+  private final RangeSet write;
+  private final boolean compact;
 
-  /** Whether any rule applies to the client. */
-  final boolean any;
+  /** Whether any rule applies to the client, even one without a right. */
+  private final boolean any;
 
   Rights(List<AccessRule> rules) {
     read = union(rules, AccessRule::getRead);
@@ -35,35 +31,16 @@ final class Rights {
             .toList());
   }
 
-  void requireRead(ByteString key, ByteString end) {
-    EtcdError.PERMISSION_DENIED.unless(read.covers(KeyRange.of(key, end)));
-  }
-
-  /** A write that returns the previous records is a read too. */
-  void requireWrite(ByteString key, ByteString end, boolean returnsPrevious) {
-    KeyRange range = KeyRange.of(key, end);
-    EtcdError.PERMISSION_DENIED.unless(
-        write.covers(range) && (!returnsPrevious || read.covers(range)));
-  }
-
-  /** Checks the compares and both branches, so that a refusal says nothing about the data. */
-  void require(TxnRequest txn) {
-    txn.getCompareList().forEach(compare -> requireRead(compare.getKey(), compare.getRangeEnd()));
-    for (RequestOp op : RequestChecks.bothBranches(txn)) {
-      switch (op.getKindCase()) {
-        case RANGE -> requireRead(op.getRange().getKey(), op.getRange().getRangeEnd());
-        case PUT -> require(op.getPut());
-        case DELETE -> require(op.getDelete());
-        default -> require(op.getTxn());
-      }
+  @Override
+  public boolean test(Need need) {
+    if (need.equals(Needs.ANY_RIGHT)) {
+      return any;
+    } else if (need.name().equals(Needs.COMPACT)) {
+      return compact;
     }
-  }
-
-  void require(PutRequest put) {
-    requireWrite(put.getKey(), ByteString.EMPTY, put.getPrevKv());
-  }
-
-  void require(DeleteRangeRequest delete) {
-    requireWrite(delete.getKey(), delete.getRangeEnd(), delete.getPrevKv());
+    RangeSet keys = need.name().equals(Need.READ) ? read : write;
+    return need.isForSomeKey()
+        ? keys.isNotEmpty()
+        : keys.covers(new KeyRange(need.from(), need.to()));
   }
 }

@@ -1,6 +1,7 @@
 package dev.lockstep.apps.etcd.store;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.api.Need;
 import dev.lockstep.apps.etcd.proto.Compare;
 import dev.lockstep.apps.etcd.proto.DeferredRead;
 import dev.lockstep.apps.etcd.proto.DeleteRangeRequest;
@@ -32,7 +33,7 @@ final class Transaction {
   private final StoreState state;
   private final Keyspace keys;
   private final UUID client;
-  private final Rights rights;
+  private final Predicate<Need> rights;
   private final Allowance allowance;
   private final boolean defers;
   private final List<DeferredRead> deferred = new ArrayList<>();
@@ -40,7 +41,8 @@ final class Transaction {
   /** The number of the operation that runs. */
   private int operation;
 
-  Transaction(StoreState state, UUID client, Rights rights, Allowance allowance, boolean defers) {
+  Transaction(
+      StoreState state, UUID client, Predicate<Need> rights, Allowance allowance, boolean defers) {
     this.state = state;
     this.keys = state.keys;
     this.client = client;
