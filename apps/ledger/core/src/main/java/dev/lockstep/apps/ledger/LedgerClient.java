@@ -297,7 +297,7 @@ public final class LedgerClient implements Invoker {
 
   @Override
   public CompletableFuture<byte[]> invokeUnorderedAsync(byte[] operation) {
-    return proxy
+    return calls
         .invokeUnorderedAsync(Operation.CALL.with(operation))
         .thenApply(LedgerClient::result);
   }
@@ -309,7 +309,12 @@ public final class LedgerClient implements Invoker {
 
   @Override
   public byte[] invokeUnordered(byte[] operation) {
-    return result(proxy.invokeUnordered(Operation.CALL.with(operation)));
+    return result(calls.invokeUnordered(Operation.CALL.with(operation)));
+  }
+
+  @Override
+  public LedgerClient onBehalfOf(String user) {
+    return new LedgerClient(proxy, calls.onBehalfOf(user));
   }
 
   @Override

@@ -93,7 +93,9 @@ class LedgerAccessTest {
     try (LocalCluster<Ledger> cluster = start(Mindful::new)) {
       LedgerClient admin = new LedgerClient(cluster.client());
       ServiceProxy bob = cluster.enrol("bob", Access.WRITER);
-      assertThat(new String(bob.onBehalfOf("carol").invokeOrdered(bytes("who")), UTF_8))
+      assertThat(
+              new String(
+                  new LedgerClient(bob).onBehalfOf("carol").invokeOrdered(bytes("who")), UTF_8))
           .contains("bob", "writer", "carol", "false");
       IntStream.range(0, 20)
           .mapToObj(i -> admin.callAsync(new byte[i % 2]))
