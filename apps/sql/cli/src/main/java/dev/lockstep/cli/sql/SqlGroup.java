@@ -1,5 +1,8 @@
 package dev.lockstep.cli.sql;
 
+import static dev.lockstep.sql.message.SqlCommand.DEFINE;
+
+import dev.lockstep.api.Need;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.CoreCommand;
 import dev.lockstep.cli.GroupExtension;
@@ -7,8 +10,10 @@ import dev.lockstep.cli.cluster.NodeProcesses;
 import dev.lockstep.cli.upgrade.ApplicationUpgrade;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.launch.GroupSession;
 import dev.lockstep.launch.ProcessSpec;
 import dev.lockstep.launch.ReplicaProcesses;
+import dev.lockstep.protocol.view.AccessRule;
 import dev.lockstep.sql.client.SqlClusterFile;
 import dev.lockstep.sql.server.SkippedCommands;
 import java.io.IOException;
@@ -40,6 +45,11 @@ final class SqlGroup implements GroupExtension, NodeProcesses {
   @Override
   public List<ApplicationUpgrade> upgrades(ClusterDirectory directory) throws IOException {
     return new SqlUpgrade(directory).remaining();
+  }
+
+  @Override
+  public List<AccessRule> presentRights(GroupSession group) {
+    return List.of(AccessRule.of(AccessRule.EVERYBODY, Need.READ, Need.WRITE, DEFINE));
   }
 
   @Override

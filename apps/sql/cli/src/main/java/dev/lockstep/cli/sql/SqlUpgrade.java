@@ -38,7 +38,8 @@ record SqlUpgrade(ClusterDirectory directory) {
       String result = "The database follows version " + client.rulesVersion() + " of the SQL rules";
       if (!isDone()) {
         throw new CommandFailure(
-            result + ", which is not the newest. All replicas must run, with the same locale");
+            result
+                + ", which is not the newest. All replicas must run, with the same locale, and the first client needs the right define");
       }
       return result + ".";
     } catch (SQLException e) {

@@ -94,8 +94,8 @@ class SqlServeTest {
     assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
     Path shop = folder.resolve("shop");
     try (SqlProcesses processes = new SqlProcesses(folder, "postgres")) {
-      run("client-cert", shop.toString(), "ann");
-      run("client-cert", shop.toString(), "bob");
+      run("client-cert", shop.toString(), "ann", "--role=writer");
+      run("client-cert", shop.toString(), "bob", "--role=writer");
       run("client-revoke", shop.toString(), "bob");
       processes.startAll();
       processes.awaitHealth(() -> false);

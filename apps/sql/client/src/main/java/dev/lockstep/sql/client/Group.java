@@ -1,5 +1,6 @@
 package dev.lockstep.sql.client;
 
+import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.client.Caller;
 import dev.lockstep.client.ServiceProxy;
@@ -189,6 +190,9 @@ final class Group {
   }
 
   private static SQLException unanswered(Throwable cause) {
+    if (cause instanceof ForbiddenException forbidden) {
+      return SqlErrors.forbidden(forbidden);
+    }
     boolean unknown =
         !(cause instanceof InvocationException invocation)
             || switch (invocation.outcome()) {

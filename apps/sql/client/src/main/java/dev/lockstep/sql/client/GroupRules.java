@@ -1,5 +1,6 @@
 package dev.lockstep.sql.client;
 
+import dev.lockstep.api.Need;
 import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
@@ -19,13 +20,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Finds out which version of the SQL rules the group follows, and switches it to the latest once
- * all replicas can. Safe for any number of threads.
+ * all replicas can, if this client has the right {@code define}. Safe for any number of threads.
  */
 @NullMarked
 final class GroupRules {
@@ -78,7 +80,7 @@ final class GroupRules {
       version = ask(deadline);
       if (version < LATEST) {
         LOG.warn(
-            "the database follows version {} of the SQL rules until all its replicas are upgraded and running",
+            "the database follows version {} of the SQL rules until all its replicas are upgraded and running, and a client with the right define uses it",
             version);
       }
     }
@@ -183,6 +185,9 @@ final class GroupRules {
    */
   private Map<Integer, SessionMessage.Voucher> vouchers(int attempt, long deadline)
       throws SQLException {
+    if (!Stream.of(SqlCommand.DEFINE, Need.WRITE, Need.READ).allMatch(client::allows)) {
+      return Map.of();
+    }
     long id = client.newTransactionId();
     Probe probe = new Probe(id, attempt);
     client.links().listen(id, probe);

@@ -1,10 +1,12 @@
 package dev.lockstep.sql.client;
 
+import dev.lockstep.api.Need;
 import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.ExportRequest;
 import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.Notification;
 import dev.lockstep.sql.message.SessionScope;
+import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlParameter;
@@ -34,6 +36,10 @@ final class ReplicatedSession implements SqlSession {
   private final AdvisoryLocks locks;
   private boolean autoCommit = true;
   private boolean readOnly;
+
+  /** Whether the client lacked the right to write when the present transaction began. */
+  private boolean isReader;
+
   private String schemaOrNull;
   private int timeoutMillis;
   private Isolation isolation = Isolation.SNAPSHOT;
@@ -74,6 +80,20 @@ final class ReplicatedSession implements SqlSession {
       throw SqlErrors.exception(
           "25001", what + " cannot be changed within a transaction; commit or roll back first");
     }
+  }
+
+  /** Before each step. The port for sessions would not say why it turns a client away. */
+  private void checkRights(long deadline) throws SQLException {
+    if (writing == null && reading == null) {
+      client.rules().recordsRows(deadline); // the first answer also brings the newest view
+      client.require(Need.READ);
+      isReader = !client.allows(Need.WRITE);
+    }
+  }
+
+  /** A reader's transactions go the ways of read-only ones, which take no locks. */
+  private boolean onlyReads() {
+    return readOnly || isReader;
   }
 
   String schemaText() {
@@ -162,6 +182,8 @@ final class ReplicatedSession implements SqlSession {
       throw SqlErrors.exception(
           readOnly ? "25006" : "25P01", "only a transaction that may write can lock the database");
     }
+    client.require(Need.WRITE);
+    checkRights(deadline());
     done(writing().exclusively(schemaText(), new SqlStep.UseSchema(schemaText()), deadline()));
   }
 
@@ -169,6 +191,7 @@ final class ReplicatedSession implements SqlSession {
   public void listen(String channel) throws SQLException {
     checkOpen();
     requireCommittee("LISTEN");
+    client.require(Need.READ);
     client.notifications().listen(inbox, channel, deadline());
   }
 
@@ -191,7 +214,7 @@ final class ReplicatedSession implements SqlSession {
   /** Whether the committee runs the present transaction. Snapshots that only read need none. */
   private boolean usesCommittee() throws SQLException {
     return reading == null
-        && (autoCommit || !readOnly || isolation != Isolation.SNAPSHOT)
+        && (autoCommit || !onlyReads() || isolation != Isolation.SNAPSHOT)
         && (writing != null ? writing.hasCommittee() : client.has(Ability.COMMITTEE));
   }
 
@@ -243,6 +266,20 @@ final class ReplicatedSession implements SqlSession {
   public SqlResult execute(SqlStatement statement) throws SQLException {
     checkOpen();
     long deadline = deadline();
+    checkRights(deadline);
+    try {
+      return execute(statement, deadline);
+    } catch (SQLException e) {
+      if (!isReader || readOnly || !"25006".equals(e.getSQLState())) {
+        throw e;
+      }
+      client.require(Need.WRITE);
+      throw SqlErrors.exception(
+          "40001", "the transaction began before this client had the right write; run it again");
+    }
+  }
+
+  private SqlResult execute(SqlStatement statement, long deadline) throws SQLException {
     FirstWord first = FirstWord.of(statement.sql());
     if (first == FirstWord.DEFINES) {
       return define(statement, deadline);
@@ -255,7 +292,8 @@ final class ReplicatedSession implements SqlSession {
     SqlResult result;
     if (!autoCommit) {
       result = inTransaction(step, deadline);
-    } else if (readOnly && !usesCommittee()) {
+    } else if ((readOnly || (isReader && !ExportRequest.isOfSequences(statement.sql())))
+        && !usesCommittee()) {
       result = done(readAlone(step, deadline));
     } else {
       result = done(now(step, deadline));
@@ -287,7 +325,7 @@ final class ReplicatedSession implements SqlSession {
   }
 
   private SqlResult inTransaction(SqlStep step, long deadline) throws SQLException {
-    if (readOnly && !usesCommittee()) {
+    if (onlyReads() && !usesCommittee()) {
       if (reading == null) {
         reading = new ReadTransaction(client.route(), schemaText(), ReadTransaction.clock());
       }
@@ -305,7 +343,8 @@ final class ReplicatedSession implements SqlSession {
               single,
               state,
               client.has(Ability.COMMITTEE)
-                  ? new CommitteeTransaction(client.route(), state, isolation, readOnly, autoCommit)
+                  ? new CommitteeTransaction(
+                      client.route(), state, isolation, onlyReads(), autoCommit)
                   : null,
               transactionalDdl);
     }
@@ -385,6 +424,8 @@ final class ReplicatedSession implements SqlSession {
     if (readOnly) {
       throw SqlErrors.exception("25006", "the transaction may only read");
     }
+    // A refusal by the group would come after the lease has ended all other transactions.
+    client.require(SqlCommand.DEFINE);
     SqlStep step = new SqlStep.Execute(MaxRows.without(statement), List.of());
     if (transactionalDdl && !autoCommit) {
       return done(writing().exclusively(schemaText(), step, deadline));
@@ -405,7 +446,8 @@ final class ReplicatedSession implements SqlSession {
     }
     boolean defines =
         statements.stream().anyMatch(each -> FirstWord.of(each.sql()) == FirstWord.DEFINES);
-    if (!readOnly && !defines) {
+    checkRights(deadline());
+    if (!onlyReads() && !defines) {
       return autoCommit
           ? Batches.whole(statements, step -> now(step, deadline()))
           : Batches.inParts(statements, this::batchInTransaction);
@@ -504,6 +546,7 @@ final class ReplicatedSession implements SqlSession {
     } catch (IllegalArgumentException e) {
       throw SqlErrors.exception("3B001", e.getMessage());
     }
+    checkRights(deadline());
     inTransaction(step, deadline());
   }
 

@@ -1,5 +1,7 @@
 package dev.lockstep.sql.client;
 
+import dev.lockstep.api.ForbiddenException;
+import dev.lockstep.api.Need;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.crypto.ClientCredentials;
@@ -221,7 +223,7 @@ final class ReplicatedSqlClient implements SqlClient {
     background.execute(
         () -> {
           try {
-            SqlVerification found = verify(true);
+            SqlVerification found = verify(allows(Need.WRITE));
             LOG.warn(
                 "{}, so all databases were compared: {}",
                 what,
@@ -275,6 +277,23 @@ final class ReplicatedSqlClient implements SqlClient {
 
   void forget(ReplicatedSession session) {
     sessions.remove(session);
+  }
+
+  /** Whether it has a right, as far as the group's last answer has shown. */
+  boolean allows(String right) {
+    return proxy.allows(Need.all(right));
+  }
+
+  /** Throws {@code 42501} unless it has a right. It asks for the newest view before it refuses. */
+  void require(String right) throws SQLException {
+    if (!allows(right)) {
+      learnView();
+      try {
+        proxy.require(Need.all(right));
+      } catch (ForbiddenException e) {
+        throw SqlErrors.forbidden(e);
+      }
+    }
   }
 
   private long deadline() {

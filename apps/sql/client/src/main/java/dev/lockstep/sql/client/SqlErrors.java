@@ -1,5 +1,6 @@
 package dev.lockstep.sql.client;
 
+import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.sql.message.SqlFailure;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
@@ -63,6 +64,10 @@ public final class SqlErrors {
                   sqlState.length() < 2 ? "" : sqlState.substring(0, 2), SQLException::new);
         };
     return maker.make(message, sqlState, vendorCode);
+  }
+
+  static SQLException forbidden(ForbiddenException refusal) {
+    return exception("42501", "permission denied: " + refusal.getMessage());
   }
 
   /** Every replica has done the statements, and no f+1 have come to the same. */

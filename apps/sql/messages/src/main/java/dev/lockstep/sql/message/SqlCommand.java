@@ -16,6 +16,9 @@ public sealed interface SqlCommand {
   /** Names the service and the version of its commands. */
   int FORMAT = 0x51;
 
+  /** The right to change the schema, and to switch the SQL rules. */
+  String DEFINE = "define";
+
   /** Fixes the snapshot of a transaction that may change something. */
   record Begin(long transaction, String schema) implements SqlCommand {}
 

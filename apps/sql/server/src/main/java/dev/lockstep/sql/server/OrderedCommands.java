@@ -1,6 +1,7 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Need;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.Ability;
@@ -87,6 +88,10 @@ final class OrderedCommands {
 
   ReplicatedState state() {
     return state;
+  }
+
+  List<Need> needs(byte[] command) {
+    return CommandNeeds.of(command, lease);
   }
 
   SqlReply ask(byte[] query, UUID client, Members members) throws RefusedException {

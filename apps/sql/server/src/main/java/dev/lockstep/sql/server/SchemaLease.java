@@ -9,6 +9,7 @@ import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.OuterTransaction;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -164,6 +165,14 @@ final class SchemaLease {
     byte[] whole = parts.toByteArray();
     parts = new ByteArrayOutputStream();
     return whole;
+  }
+
+  /** What {@link #hear} would return for a {@code RUN}. It changes nothing. */
+  byte[] completedBy(SqlCommand.Lease run) {
+    return ByteBuffer.allocate(parts.size() + run.bytes().length)
+        .put(parts.toByteArray())
+        .put(run.bytes())
+        .array();
   }
 
   /**

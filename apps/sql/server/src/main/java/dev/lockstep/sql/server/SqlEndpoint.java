@@ -5,9 +5,11 @@ import dev.lockstep.network.ClientListener;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.CommitteeMessage;
+import dev.lockstep.sql.message.Notes;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlVoucher;
 import dev.lockstep.sql.message.Standing;
+import dev.lockstep.sql.message.StepResult;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -28,8 +30,12 @@ import org.slf4j.LoggerFactory;
 final class SqlEndpoint implements ClientListener.Handler {
   private static final Logger LOG = LoggerFactory.getLogger(SqlEndpoint.class);
 
+  private static final StepResult MAY_NOT_WRITE =
+      new StepResult.Failed("42501", "this client lacks the right write; see 'lockstep grant'");
+
   private final Speculation speculation;
   private final Verification verification;
+  private final SessionRights rights;
   private final UnaryOperator<SessionMessage.Answer> answersPass;
   private final Map<UUID, Set<ClientConnection>> connections = new ConcurrentHashMap<>();
   private final Map<ClientConnection, WorkspaceOwner> owners = new ConcurrentHashMap<>();
@@ -41,9 +47,11 @@ final class SqlEndpoint implements ClientListener.Handler {
   SqlEndpoint(
       Speculation speculation,
       Verification verification,
+      SessionRights rights,
       UnaryOperator<SessionMessage.Answer> answersPass) {
     this.speculation = speculation;
     this.verification = verification;
+    this.rights = rights;
     this.answersPass = answersPass;
   }
 
@@ -70,6 +78,11 @@ final class SqlEndpoint implements ClientListener.Handler {
   @Override
   public void onMessage(ClientConnection connection, byte[] message) {
     UUID client = uuid(connection.client());
+    // A step can change rows only in a transaction whose beginning the group has admitted.
+    if (!rights.of(connection).mayRead()) {
+      connection.close();
+      return;
+    }
     SessionMessage decoded;
     try {
       if (CommitteeMessage.isOne(message)) {
@@ -139,7 +152,15 @@ final class SqlEndpoint implements ClientListener.Handler {
     Workspaces workspaces = speculation.workspaces();
     WorkspaceOwner owner = owners.computeIfAbsent(connection, any -> new WorkspaceOwner());
     owner.heard();
-    if (message instanceof CommitteeMessage.Request request) {
+    if (message instanceof CommitteeMessage.Request request
+        && mayLockRows(request)
+        && !rights.of(connection).mayWrite()) {
+      send(
+          connection,
+          CommitteeMessage.Reply.of(
+                  request, CommitteeMessage.State.DONE, 0, MAY_NOT_WRITE, Notes.NONE)
+              .encode());
+    } else if (message instanceof CommitteeMessage.Request request) {
       workspaces.request(
           uuid(connection.client()),
           owner,
@@ -173,6 +194,11 @@ final class SqlEndpoint implements ClientListener.Handler {
     }
   }
 
+  private static boolean mayLockRows(CommitteeMessage.Request request) {
+    return request.work() instanceof CommitteeMessage.Restore
+        || (request.work() instanceof CommitteeMessage.Run && !request.header().isReadOnly());
+  }
+
   private Consumer<SessionMessage.Answer> answersTo(ClientConnection connection) {
     return answer -> {
       SessionMessage.Answer passed = answersPass.apply(answer);
@@ -182,18 +208,21 @@ final class SqlEndpoint implements ClientListener.Handler {
     };
   }
 
-  private static void send(ClientConnection connection, SessionMessage message) {
+  private void send(ClientConnection connection, SessionMessage message) {
     send(connection, message.encode());
   }
 
-  private static void send(ClientConnection connection, byte[] bytes) {
+  /** A notification may come long after the request, when the right is gone. */
+  private void send(ClientConnection connection, byte[] bytes) {
     try {
       connection
           .loop()
           .execute(
               () -> {
-                connection.send(bytes);
-                connection.flush();
+                if (rights.of(connection).mayRead()) {
+                  connection.send(bytes);
+                  connection.flush();
+                }
               });
     } catch (RejectedExecutionException e) {
       LOG.debug("the replica is ending, and its connections have ended", e);

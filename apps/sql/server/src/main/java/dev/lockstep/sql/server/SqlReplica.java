@@ -11,6 +11,7 @@ import dev.lockstep.crypto.ReplicaSigner;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.view.CertifiedView;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.server.engine.Engine;
@@ -127,21 +128,24 @@ public final class SqlReplica implements AutoCloseable {
               }
             },
             new Outcomes(builder.settings.data().orElse(null), builder.skipped));
-    endpoint = new SqlEndpoint(service.speculation(), verification, builder.answersPass);
+    ReplicaDirectory folder = builder.folderOrNull;
+    List<CertifiedView> views = folder == null ? List.of() : folder.views().chain();
+    View known = views.isEmpty() ? cluster.view() : views.get(views.size() - 1).view();
+    SessionRights rights = new SessionRights(known);
+    endpoint = new SqlEndpoint(service.speculation(), verification, rights, builder.answersPass);
     verification.sendTo(endpoint::send);
     port =
         new SessionPort(
             cluster, builder.settings, builder.credentials, endpoint, builder.sessionPort);
-    ReplicaDirectory folder = builder.folderOrNull;
-    List<CertifiedView> views = folder == null ? List.of() : folder.views().chain();
     try {
-      port.follow(views.isEmpty() ? cluster.view() : views.get(views.size() - 1).view());
+      port.follow(known);
       ServiceReplica.Builder inner =
           folder == null
               ? ServiceReplica.hosting(cluster, builder.settings, builder.credentials, this::hosted)
               : ServiceReplica.hosting(folder, this::hosted);
       inner.another(null).interceptor(builder.interceptor); // there is only one database
       replica = builder.first ? inner.firstStart().start() : inner.start();
+      rights.follow(replica::view);
       started.complete(replica);
     } finally {
       if (!started.isDone()) {

@@ -1,7 +1,10 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.DirectQueries;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Need;
 import dev.lockstep.api.Service;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.ServiceWarnings;
@@ -50,6 +53,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SqlService
     implements Service,
+        AccessControlled,
         DirectQueries,
         ServiceWarnings,
         VaryingReplies,
@@ -178,6 +182,12 @@ public final class SqlService
       viewOrNull = view;
       members = Members.of(view);
     }
+  }
+
+  /** A direct query starts a trial load, which costs as much as a restart. */
+  @Override
+  public List<Need> needs(byte[] command, CallKind kind) {
+    return kind == CallKind.DIRECT ? List.of(Need.all(Need.WRITE)) : commands.needs(command);
   }
 
   @Override

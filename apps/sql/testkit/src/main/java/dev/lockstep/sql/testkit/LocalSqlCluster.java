@@ -1,11 +1,14 @@
 package dev.lockstep.sql.testkit;
 
+import dev.lockstep.client.GroupManager;
+import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientSettings;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.crypto.ClientAuthority;
+import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.network.Endpoint;
 import dev.lockstep.protocol.replica.ReplicaConfig;
 import dev.lockstep.protocol.view.Access;
@@ -39,6 +42,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
@@ -62,6 +66,8 @@ import java.util.stream.Stream;
  * <p>Safe for any number of threads.
  */
 public final class LocalSqlCluster implements AutoCloseable {
+  private static final int MANAGER_SECONDS = 100;
+
   /** How long a replica may take to do what others have done. */
   private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -283,23 +289,37 @@ public final class LocalSqlCluster implements AutoCloseable {
   }
 
   /** Another client, with an identity of its own. Closed with the cluster. */
-  public synchronized SqlClient newClient(SqlClientSettings clientSettings) {
+  public SqlClient newClient(SqlClientSettings clientSettings) {
+    return newClient(clientSettings, List.of(Access.ADMIN));
+  }
+
+  /** Another client, which has these roles and not {@code admin}. Closed with the cluster. */
+  public SqlClient enrol(String... roles) {
+    return newClient(SqlClientSettings.defaults(), List.of(roles));
+  }
+
+  /** Changes the access policy with the manager's key. */
+  void changeAccess(UnaryOperator<Access> edit) throws InterruptedException, TimeoutException {
+    try (ServiceProxy proxy = ServiceProxy.builder(config, issue(List.of(Access.ADMIN))).build()) {
+      GroupManager manager = new GroupManager(config, proxy, List.of(keys.manager()));
+      manager.refresh(MANAGER_SECONDS);
+      manager.change(
+          now -> now.withAccess(edit.apply(now.access().orElseThrow())), MANAGER_SECONDS);
+    }
+  }
+
+  private synchronized ClientCredentials issue(List<String> roles) {
+    return keys.authority()
+        .issue(config.clusterDigest(), "client-" + clients.size(), ClientAuthority.LONG, roles);
+  }
+
+  private synchronized SqlClient newClient(SqlClientSettings clientSettings, List<String> roles) {
     List<Endpoint> endpoints = new ArrayList<>();
     for (int id = 0; id < sessionPorts.length; id++) {
       endpoints.add(new Endpoint(id, "127.0.0.1", sessionPorts[id]));
     }
     SqlClient client =
-        SqlClient.of(
-            config,
-            keys.authority()
-                .issue(
-                    config.clusterDigest(),
-                    "client-" + clients.size(),
-                    ClientAuthority.LONG,
-                    List.of(Access.ADMIN)),
-            ClientSettings.defaults(),
-            endpoints,
-            clientSettings);
+        SqlClient.of(config, issue(roles), ClientSettings.defaults(), endpoints, clientSettings);
     clients.add(client);
     return client;
   }

@@ -1,0 +1,110 @@
+package dev.lockstep.sql.testkit;
+
+import static dev.lockstep.sql.testkit.SessionContract.assertState;
+import static dev.lockstep.sql.testkit.SessionContract.run;
+import static dev.lockstep.sql.testkit.SessionContract.value;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.lockstep.protocol.view.AccessRule;
+import dev.lockstep.sql.client.SqlSession;
+import dev.lockstep.sql.message.ExportRequest;
+import dev.lockstep.sql.server.engine.PostgresServer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What each role may do through a session. */
+@Timeout(600)
+@Tag("integration")
+class RightsTest {
+  private static final List<String> ROLES = List.of("monitor", "reader", "writer", "admin");
+  private static final String CONTENT =
+      "SELECT (SELECT SUM(v) FROM t) + 1000 * (SELECT COUNT(*) FROM information_schema.tables WHERE LOWER(table_name) = 'u')";
+
+  /** Each statement with the first of the {@link #ROLES} that may run it. */
+  private static final List<Map.Entry<String, String>> STATEMENTS =
+      List.of(
+          Map.entry("SELECT v FROM t WHERE id = 1", "reader"),
+          Map.entry("SELECT v FROM t WHERE id = 1 FOR UPDATE", "writer"),
+          Map.entry("SELECT pg_advisory_xact_lock(1)", "writer"),
+          Map.entry("SELECT nextval('s')", "writer"),
+          Map.entry("UPDATE t SET v = v + 1", "writer"),
+          Map.entry("INSERT INTO t VALUES (2, 1)", "writer"),
+          Map.entry("CREATE TABLE u (id INT)", "admin"),
+          Map.entry("/* a remark */ drop table u", "admin"));
+
+  @TempDir Path folder;
+
+  private LocalSqlCluster start(boolean onPostgres) {
+    LocalSqlCluster.Builder builder = LocalSqlCluster.builder().size(1, 0);
+    if (onPostgres) {
+      assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
+      builder.engine(id -> PostgresSessionTest.engine(folder, id));
+    }
+    return builder.start();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void eachRoleMayDoOnlyItsOwn(boolean onPostgres) throws Exception {
+    try (LocalSqlCluster cluster = start(onPostgres)) {
+      assertThat(cluster.enrol("writer").rulesVersion()).as("a writer switches no rules").isOne();
+      SqlSession admin = cluster.client().openSession();
+      run(admin, "CREATE TABLE t (id INT, v INT)");
+      run(admin, "CREATE SEQUENCE s");
+      run(admin, "INSERT INTO t VALUES (1, 1)");
+
+      SqlSession stranger = cluster.enrol().openSession();
+      assertState("42501", () -> run(stranger, "SELECT 1"));
+      for (String role : ROLES) {
+        SqlSession session = cluster.enrol(role).openSession();
+        for (boolean autoCommit : new boolean[] {true, false}) {
+          session.setAutoCommit(autoCommit);
+          for (Map.Entry<String, String> each : STATEMENTS) {
+            if (ROLES.indexOf(role) >= ROLES.indexOf(each.getValue())) {
+              run(session, each.getKey());
+              session.commit();
+              continue;
+            }
+            Object before = value(admin, CONTENT);
+            assertThatThrownBy(() -> run(session, each.getKey()), "%s as %s", each.getKey(), role)
+                .as("%s as %s", each.getKey(), role)
+                .hasFieldOrPropertyWithValue("SQLState", "42501")
+                .hasMessageContaining("lockstep grant");
+            session.rollback();
+            assertThat(value(admin, CONTENT)).isEqualTo(before);
+          }
+        }
+      }
+
+      SqlSession reader = cluster.enrol("reader").openSession();
+      run(reader, ExportRequest.SEQUENCES);
+      reader.setAutoCommit(false);
+      reader.setReadCommitted(true);
+      reader.setSavepoint("a");
+      assertThat(value(reader, CONTENT)).isEqualTo(value(admin, CONTENT));
+      reader.commit();
+
+      // The session still takes itself for a writer's, so only the replicas can stop it.
+      SqlSession writer = cluster.enrol("writer").openSession();
+      writer.setAutoCommit(false);
+      run(writer, "UPDATE t SET v = 0");
+      Object before = value(admin, CONTENT);
+      cluster.changeAccess(
+          access ->
+              access.withRules(
+                  List.of(
+                      AccessRule.of(AccessRule.role("admin"), "*"),
+                      AccessRule.of(AccessRule.role("writer"), "read"))));
+      assertState("42501", onPostgres ? () -> run(writer, "UPDATE t SET v = 5") : writer::commit);
+      assertThat(value(admin, CONTENT)).isEqualTo(before);
+    }
+  }
+}
