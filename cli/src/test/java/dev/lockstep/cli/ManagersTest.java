@@ -158,7 +158,7 @@ class ManagersTest extends GroupTest {
     group.init("--ledger --replicas 1");
     group.edit("g/cluster.yaml", text -> text.replace("period: 10000", "period: 10"));
     group.ok("up @g --service kv");
-    group.ok("client-cert @g auditor");
+    group.ok("client-cert @g auditor --role monitor");
     group.ok("kv @g put a 1");
     String mirror = "ledger mirror @g/client-auditor @m --commands";
     assertThat(group.refused(mirror)).contains("ledger auditors");

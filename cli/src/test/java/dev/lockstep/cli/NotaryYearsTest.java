@@ -129,15 +129,17 @@ class NotaryYearsTest extends GroupTest {
   void theManagersGiveAFullNotaryRoomAndChangeItsClients() {
     start("--parameter notary.states=2");
     group.ok("client-cert @g party");
+    group.ok("client-cert @g other --role writer");
     group.ok("notary commit @g" + spend(1, 1, 2));
     assertThat(group.refused("notary commit @g" + spend(2, 3))).contains("notary limits");
 
     group.ok("notary limits @g --states 10 --client party:1");
-    assertThat(group.refused("notary commit @g" + spend(2, 3))).contains("may not commit");
+    assertThat(group.refused("notary commit @g/client-other" + spend(2, 3)))
+        .contains("may not commit");
     group.ok("notary commit @g/client-party" + spend(2, 3));
     group.refused("notary commit @g/client-party" + spend(3, 4));
     group.ok("notary limits @g --all-clients");
-    group.ok("notary commit @g" + spend(3, 4));
+    group.ok("notary commit @g/client-other" + spend(3, 4));
   }
 
   @Test
