@@ -189,7 +189,15 @@ final class Assembly extends AllFacts {
         new LeaderLink(views, clock, regency, peers, timeouts, rules.requests(), status::send);
     roundTrips =
         new RoundTrips(
-            self, views, clock, out, window, timeouts, config.entropy(), timing.statusPeriod());
+            self,
+            views,
+            clock,
+            out,
+            window,
+            peers,
+            timeouts,
+            config.entropy(),
+            timing.statusPeriod());
     valueServer = new ValueServer(views, out, log, window, costs, carrier, pool, server);
     recovery = recovery();
     oldCopies =

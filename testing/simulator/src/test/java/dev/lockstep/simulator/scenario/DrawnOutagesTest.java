@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** More than f members fail in drawn ways, for a drawn time. Then just enough of them return. */
 class DrawnOutagesTest {
-  /** The outage can count as slowness, which makes one timeout eight times as long (RULES 36). */
   private static final long BOUND_MILLIS = 15 * Timing.defaults().requestTimeout() / 2_000;
 
   private static final long LEASE_MILLIS = 5_000;
@@ -37,8 +36,14 @@ class DrawnOutagesTest {
   }
 
   @Test
-  void writesResumeWithinTenAndAHalfBaseTimeouts() {
+  void writesResumeWithinSevenAndAHalfBaseTimeouts() {
     check(0, 20);
+  }
+
+  /** Trace F114. */
+  @Test
+  void aPauseBeforeTheFirstProbeIsNoDistance() {
+    check(372, 373);
   }
 
   @Test

@@ -3,11 +3,13 @@ package dev.lockstep.protocol.replica.catchup;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.replica.facts.Peers;
 import dev.lockstep.protocol.replica.facts.Slot;
 import dev.lockstep.protocol.replica.facts.Timeouts;
 import dev.lockstep.protocol.replica.facts.Window;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.Outbox;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewHistory;
 import dev.lockstep.protocol.view.VoteSet;
 import java.util.HashSet;
@@ -37,13 +39,17 @@ public final class RoundTrips {
   /** A peer that has missed two such probes is unreachable. */
   private static final int UNREACHABLE_PERIODS = 3 * IDLE_PERIODS;
 
-  private record Probe(long sentAt, VoteSet members, Set<Integer> answered) {}
+  /**
+   * @param absent the peers that fell silent while it was open
+   */
+  private record Probe(long sentAt, VoteSet members, Set<Integer> answered, Set<Integer> absent) {}
 
   private final int self;
   private final ViewHistory views;
   private final Clock clock;
   private final Outbox out;
   private final Window window;
+  private final Peers peers;
   private final Timeouts timeouts;
   private final Digest entropy;
   private final long periodMicros;
@@ -68,6 +74,7 @@ public final class RoundTrips {
       Clock clock,
       Outbox out,
       Window window,
+      Peers peers,
       Timeouts timeouts,
       Digest entropy,
       long periodMicros) {
@@ -76,6 +83,7 @@ public final class RoundTrips {
     this.clock = clock;
     this.out = out;
     this.window = window;
+    this.peers = peers;
     this.timeouts = timeouts;
     this.entropy = entropy;
     this.periodMicros = periodMicros;
@@ -83,6 +91,15 @@ public final class RoundTrips {
 
   /** Sends a probe if one is due. To be called about once per period. */
   public void onTime() {
+    probeIfDue();
+    for (View.Member member : views.acting().members()) {
+      if (member.replica() != self && peers.hasFallenSilent(member.replica())) {
+        open.values().forEach(probe -> probe.absent().add(member.replica()));
+      }
+    }
+  }
+
+  private void probeIfDue() {
     long now = clock.now();
     if (now - sentAt < periodMicros || (now - sentAt < IDLE_PERIODS * periodMicros && !isSlow())) {
       return;
@@ -95,7 +112,7 @@ public final class RoundTrips {
     long instance = FIRST_PROBE + (nonce >>> 3);
     VoteSet members = views.inForce().none();
     members.add(self);
-    open.put(instance, new Probe(now, members, new HashSet<>()));
+    open.put(instance, new Probe(now, members, new HashSet<>(), new HashSet<>()));
     out.broadcast(new Message.FetchPiece(instance, 0));
     review();
   }
@@ -122,8 +139,10 @@ public final class RoundTrips {
     }
     long micros = clock.now() - probe.sentAt();
     out.roundTrip(from, micros);
-    timeouts.distances().onSample(from, micros, clock.now());
-    review();
+    if (!probe.absent().contains(from)) {
+      timeouts.distances().onSample(from, micros, clock.now());
+      review();
+    }
     probe.members().add(from);
     // A late quorum for an older probe would say nothing about the network.
     if (probe.sentAt() > settledAt && probe.members().isVoteQuorum()) {

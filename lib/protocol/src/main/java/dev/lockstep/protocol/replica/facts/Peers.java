@@ -148,6 +148,11 @@ public final class Peers {
     return isFresh(peers.of(replica));
   }
 
+  /** Whether the peer has spoken, but not of late. */
+  public boolean hasFallenSilent(int replica) {
+    return peers.of(replica).heardAt != UNHEARD && !isFresh(replica);
+  }
+
   private boolean isFresh(Peer peer) {
     return clock.now() - peer.heardAt <= freshMicros;
   }
