@@ -24,7 +24,7 @@ class FormatVersionsTest {
     "segment, storage.SegmentHeader",
     "checkpoint file, storage.CheckpointFile#SHARED_VERSION",
     "manifest, storage.CheckpointManifest",
-    "session table, protocol.state.Sessions",
+    "session table, protocol.state.Sessions#ENDORSED_VERSION",
     "'view, ', protocol.view.View",
     "view change, protocol.view.ViewChange"
   })

@@ -40,9 +40,9 @@ class MainTest {
     assertThat(commandsIn(out.toString()))
         .containsExactlyElementsOf(Main.commandLine().getSubcommands().keySet());
     String[] sections = out.toString().split("\\R\\R");
-    assertThat(sections).hasSize(6);
-    assertThat(sections[4]).startsWith("Clients and applications:");
-    assertThat(commandsIn(sections[4]))
+    assertThat(sections).hasSize(7);
+    assertThat(sections[5]).startsWith("Clients and applications:");
+    assertThat(commandsIn(sections[5]))
         .as("a core command needs a place in HelpSection")
         .isSubsetOf(Applications.all().stream().flatMap(each -> each.names().stream()).toList());
   }

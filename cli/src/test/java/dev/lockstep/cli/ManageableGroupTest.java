@@ -153,8 +153,8 @@ class ManageableGroupTest {
     group.copy("g/cluster.yaml", "founder/cluster.yaml");
     group.delete("g/authority");
     group.ok("client-authority @g");
-    group.ok("client-authority @g --only");
     group.ok("client-cert @g client --renew");
+    group.ok("client-authority @g --only");
     group.ok("down @g");
     group.ok("up @g");
     // Now every quorum needs replica 3, which fetched a request of the dropped authority.

@@ -3,7 +3,6 @@ package dev.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.GroupTest;
-import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClusterDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -199,11 +198,11 @@ class ManagersTest extends GroupTest {
 
   @Test
   void aLostAuthorityIsReplaced() throws IOException {
-    group.init("--replicas 1");
+    startOne("");
     group.delete("g/authority");
     group.ok("client-authority @g");
     group.ok("client-cert @g client --renew");
     group.ok("client-authority @g --only");
-    ClientDirectory.open(group.path("g/client"));
+    group.ok("kv @g put a 1");
   }
 }

@@ -164,13 +164,13 @@ class OneSourceTest {
   @Tag("slow")
   void aRenewedClientKeepsItsIdentityAlsoUnderANewAuthority() throws IOException {
     group.init("--replicas 1");
-    JsonNode made = group.json("client-cert @g alice --days 1");
+    group.ok("up @g --service kv");
+    JsonNode made = group.json("client-cert @g alice --days 1 --role writer");
     group.ok("client-authority @g");
+    group.ok("client-cert @g client --renew");
     group.ok("client-authority @g --only");
     assertThat(group.refused("kv @g/client-alice get a")).contains("--renew");
     assertThat(group.json("client-cert @g alice --renew").path("id")).isEqualTo(made.path("id"));
-    group.ok("client-cert @g client --renew");
-    group.ok("up @g --service kv");
     group.ok("kv @g/client-alice put a 1");
     group.ok("kv @g get a");
     assertThat(group.refused("client-cert @g bob --renew")).contains("client-bob");

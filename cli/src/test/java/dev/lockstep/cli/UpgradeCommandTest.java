@@ -17,6 +17,8 @@ import dev.lockstep.storage.ReplicaLog;
 import dev.lockstep.testsupport.Await;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -118,8 +120,18 @@ class UpgradeCommandTest extends GroupTest {
       group.ok("up @o" + id);
     }
     Await.until("all are healthy", () -> group.run("status @g").code() == 0);
-    assertThat(group.refused("upgrade @g --yes")).contains("--propose");
-    group.ok("upgrade @g --propose @p");
+    String unknown = group.refused("upgrade @g --yes");
+    assertThat(unknown).contains("--organisation");
+    List<String> authorities =
+        Pattern.compile("c[0-9a-f]+-[0-9a-f]+")
+            .matcher(unknown)
+            .results()
+            .map(MatchResult::group)
+            .distinct()
+            .toList();
+    String owners = " --organisation acme=0,1,2,3," + String.join(",", authorities);
+    assertThat(group.refused("upgrade @g --yes" + owners)).contains("--propose");
+    group.ok("upgrade @g --propose @p" + owners);
     for (int id = 0; id < 3; id++) {
       group.approve("@o" + id, "@p");
     }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "approve",
     description = {
-      "Show a proposal, ask, and sign it with the manager key in DIR.",
+      "Sign a proposal with the manager key in DIR, after you have seen it and agreed.",
       "The last approval carries it out. If that fails, any manager can run this command again. An approval cannot be withdrawn."
     },
     sortOptions = false,

@@ -19,6 +19,7 @@ class RoundTripsTest {
           facts.clock,
           facts.out,
           facts.window,
+          facts.peers,
           facts.timeouts,
           new Digest(1, 2, 3, 4),
           PartFixture.PERIOD);
