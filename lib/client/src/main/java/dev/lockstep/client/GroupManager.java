@@ -4,10 +4,12 @@ import dev.lockstep.api.InvocationException;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ViewRules;
 import dev.lockstep.crypto.ManagerKey;
+import dev.lockstep.network.wire.BuildQuery;
 import dev.lockstep.network.wire.ServiceRange;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Statements;
+import dev.lockstep.protocol.view.Build;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.Policy;
@@ -18,6 +20,8 @@ import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import dev.lockstep.protocol.view.VoteSet;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -231,46 +235,72 @@ public final class GroupManager {
 
   /**
    * A switch of the service names the code that executes it. This adds the code that a quorum of
-   * the members runs, if that has a later version than the switch.
+   * the members runs: its version if that is later than the switch, and its build if several
+   * managers must approve.
    */
   public ViewChange withDeployedCode(ViewChange change) {
     View view = view();
     if (change.serviceVersion() <= view.serviceVersion()
-        || !GroupRule.NAMED_MIGRATION_CODE.holdsUnder(change.rulesVersion())) {
+        || !GroupRule.NAMED_MIGRATION_CODE.holdsUnder(change.rulesVersion())
+        || change.build().isPresent()) {
       return change;
     }
-    Map<Integer, Set<Integer>> byNewest = new TreeMap<>();
+    Map<Integer, Integer> newest = new TreeMap<>();
     deployedVersions(ANSWER_SECONDS)
-        .forEach(
-            (id, range) ->
-                range.ifPresent(
-                    known ->
-                        byNewest.computeIfAbsent(known.newest(), any -> new HashSet<>()).add(id)));
-    for (Map.Entry<Integer, Set<Integer>> each : byNewest.entrySet()) {
-      if (each.getKey() > change.codeVersion() && isQuorum(view, each.getValue())) {
-        return change.withCodeVersion(each.getKey());
-      }
-    }
-    return change;
+        .forEach((id, range) -> range.ifPresent(known -> newest.put(id, known.newest())));
+    ViewChange named =
+        ofQuorum(view, newest)
+            .filter(version -> version > change.codeVersion())
+            .map(change::withCodeVersion)
+            .orElse(change);
+    newest.values().removeIf(version -> version != named.codeVersion());
+    return named.needsBuildAfter(view)
+        ? ofQuorum(view, deployedBuilds(newest.keySet(), ANSWER_SECONDS))
+            .map(named::withBuild)
+            .orElse(named)
+        : named;
+  }
+
+  /** The answer that a quorum of the members has given. */
+  private static <T> Optional<T> ofQuorum(View view, Map<Integer, T> answers) {
+    Map<T, Set<Integer>> byAnswer = new HashMap<>();
+    answers.forEach((id, each) -> byAnswer.computeIfAbsent(each, any -> new HashSet<>()).add(id));
+    return byAnswer.entrySet().stream()
+        .filter(each -> isQuorum(view, each.getValue()))
+        .map(Map.Entry::getKey)
+        .findAny();
   }
 
   /** The versions that the code of each member and learner has; empty if it does not answer. */
   public Map<Integer, Optional<ServiceRange>> deployedVersions(int seconds) {
-    Map<Integer, CompletableFuture<byte[]>> answers = new TreeMap<>();
-    view()
-        .everybody()
-        .map(View.Member::replica)
-        .forEach(
-            id ->
-                answers.put(
-                    id,
-                    proxy
-                        .askOne(id, ServiceRange.QUESTION.array())
-                        .orTimeout(seconds, TimeUnit.SECONDS)
-                        .exceptionally(failure -> new byte[0])));
     Map<Integer, Optional<ServiceRange>> ranges = new TreeMap<>();
-    answers.forEach((id, answer) -> ranges.put(id, ServiceRange.decode(answer.join())));
+    askEach(view().everybody().map(View.Member::replica).toList(), ServiceRange.QUESTION, seconds)
+        .forEach((id, answer) -> ranges.put(id, ServiceRange.decode(answer.join())));
     return ranges;
+  }
+
+  /** The builds of these replicas. A bundled service names none, and nor does release 0.6. */
+  public Map<Integer, Build> deployedBuilds(Collection<Integer> replicas, int seconds) {
+    Map<Integer, Build> builds = new TreeMap<>();
+    askEach(replicas, BuildQuery.QUESTION, seconds)
+        .forEach(
+            (id, answer) -> BuildQuery.decode(answer.join()).ifPresent(own -> builds.put(id, own)));
+    return builds;
+  }
+
+  /** A replica that does not answer in time gives no bytes. */
+  private Map<Integer, CompletableFuture<byte[]>> askEach(
+      Collection<Integer> replicas, Bytes question, int seconds) {
+    Map<Integer, CompletableFuture<byte[]>> answers = new TreeMap<>();
+    for (int id : replicas) {
+      answers.put(
+          id,
+          proxy
+              .askOne(id, question.array())
+              .orTimeout(seconds, TimeUnit.SECONDS)
+              .exceptionally(failure -> new byte[0]));
+    }
+    return answers;
   }
 
   /** Signs a change with each key of this manager that the view names. */

@@ -12,6 +12,7 @@ import dev.lockstep.replica.execution.VersionInForce;
 import dev.lockstep.storage.CommandMarker;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,7 +24,7 @@ class UnverifiedUpgradeTest {
   @ValueSource(ints = {2, 3})
   void onlyAVerifiedStateStopsTheReplica(int version) {
     List<String> stops = new ArrayList<>();
-    ServiceVersions versions = new ServiceVersions(new Failing(), stops::add);
+    ServiceVersions versions = new ServiceVersions(new Failing(), Optional.empty(), stops::add);
     MessageContext.BatchContext batch = new MessageContext.BatchContext(9, 0, 0, 0, 0, version);
     ServiceVersions.Undo undo = null; // the rules of this batch undo nothing
     versions.enter(new VersionInForce(), batch, false, CommandMarker.inMemory(), undo);

@@ -270,7 +270,7 @@ public final class GroupSession implements AutoCloseable {
     }
     requireFit(base, next, up);
     if (next.serviceVersion() > base.serviceVersion()) {
-      new DeployedVersions(this).require(next, assumesUpgraded);
+      DeployedVersions.of(this).require(wanted, assumesUpgraded);
     }
     if (!assumesUpgraded) {
       UpgradeCheck.run(this, base, wanted);
@@ -359,6 +359,13 @@ public final class GroupSession implements AutoCloseable {
     ViewProposal proposal =
         new ViewProposal(directory.cluster(), change, List.of(), manager.chain());
     View base = baseOf(proposal);
+    if (change.needsBuildAfter(base)) {
+      // The managers approve a build, so unlike a bundled service it must be deployed by now.
+      DeployedVersions deployed = DeployedVersions.of(this);
+      if (deployed.hasBuilds()) {
+        deployed.require(change, assumesUpgraded);
+      }
+    }
     try {
       if (OwnerConnection.isGroup(file)) {
         Bytes body = new ViewChange.Request(change, List.of(), List.of()).encode();

@@ -64,7 +64,7 @@ final class RemoteStatus {
       putMembers(status, key, view, named::contains);
     }
     ObjectNode code = status.putObject("code");
-    texts(said.path("code"), code, "fingerprint");
+    texts(said.path("code"), code, "fingerprint", "build");
     numbers(said.path("code"), code, "oldestVersion", "version", "versionInForce");
     if (said.path("transfer").isObject()) {
       ObjectNode transfer = status.putObject("transfer");

@@ -23,7 +23,10 @@ enum Attachment {
   /** An {@link Access}. */
   ACCESS("access"),
   /** An {@link Approval}. */
-  APPROVAL("signed");
+  APPROVAL("signed"),
+
+  /** A {@link Build}. */
+  BUILD("build=");
 
   private static final int ENTRY_BYTES = 64;
   private static final int HEAD_BYTES = 9;

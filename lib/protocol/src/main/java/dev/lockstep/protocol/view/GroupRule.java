@@ -39,6 +39,9 @@ public enum GroupRule {
   LOCAL_READ_RESULTS(5),
   /** A switch of the service names the version of the code that migrates. */
   NAMED_MIGRATION_CODE(5),
+
+  /** A switch of the service can name the {@link Build} of that code. */
+  NAMED_BUILD(5),
   /** A keyed command can have a deadline. */
   KEYED_DEADLINES(5),
   /** A session has its client's endorsement, and a view can have an {@link Access}. */

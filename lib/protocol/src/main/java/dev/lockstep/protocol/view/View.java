@@ -314,6 +314,18 @@ public record View(
     return Math.max(serviceVersion(), Extensions.Key.CODE.in(revoked));
   }
 
+  /** The only code ending at {@link #codeVersion} that may execute {@link #serviceVersion}. */
+  public Optional<Build> build() {
+    return GroupRule.NAMED_BUILD.holdsIn(this)
+        ? Build.in(revoked, serviceVersion())
+        : Optional.empty();
+  }
+
+  /** The same without a {@link #build}. */
+  public View withoutBuild() {
+    return with(managers, Attachment.BUILD.set(revoked, new byte[0]));
+  }
+
   /** How often the managers have corrected the group's time (RULES 7). */
   public int timeCorrections() {
     return GroupRule.STEADY_TIME.holdsIn(this) ? Extensions.Key.TIME.in(revoked) : 0;

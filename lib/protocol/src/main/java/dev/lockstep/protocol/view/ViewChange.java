@@ -223,6 +223,26 @@ public record ViewChange(
     return Math.max(serviceVersion(), Extensions.Key.CODE.in(extensions.raise(revoked)));
   }
 
+  /** Names the build for the service version that it asks for. It needs the newest rules. */
+  public ViewChange withBuild(Build build) {
+    List<Bytes> entries = build.setIn(revoked, serviceVersion());
+    return with(members, learners, faults, limits, managers, leader, entries, leaderOrder);
+  }
+
+  /** See {@link View#build}. */
+  public Optional<Build> build() {
+    return GroupRule.NAMED_BUILD.holdsUnder(rulesVersion())
+        ? Build.in(revoked, serviceVersion())
+        : Optional.empty();
+  }
+
+  /** Whether it is a switch of the service that is to name its build, if the service has one. */
+  public boolean needsBuildAfter(View view) {
+    return serviceVersion() > view.serviceVersion()
+        && GroupRule.NAMED_BUILD.holdsUnder(rulesVersion())
+        && view.managers().needed() > 1;
+  }
+
   /** The group switches to {@link RulesVersion#THIRD}, and cannot go back. */
   public ViewChange withThirdRules() {
     return withRules(RulesVersion.THIRD);

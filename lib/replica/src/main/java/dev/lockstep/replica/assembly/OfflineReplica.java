@@ -165,7 +165,8 @@ public final class OfflineReplica {
         executor.start();
         Checkpoint start = restore(checkpoints, executor);
         StartState found = log.start(start);
-        ServiceVersions versions = new ServiceVersions(given.service, failure::complete);
+        ServiceVersions versions =
+            new ServiceVersions(given.service, ServiceCode.build(given.service), failure::complete);
         executor.startIn(versions, ServiceVersions.viewOf(start, given.cluster.view()));
         // It explains a checkpoint that cannot be read, too.
         versions

@@ -8,6 +8,7 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.config.Units;
 import dev.lockstep.crypto.NoteKey;
 import dev.lockstep.crypto.ReplicaSigner;
+import dev.lockstep.network.wire.BuildQuery;
 import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.network.wire.HealthQuery;
 import dev.lockstep.network.wire.ProgressQuery;
@@ -137,6 +138,7 @@ public final class DirectQueryServer {
               || asks(query, StatusQuery.QUESTION)
               || asks(query, ProgressQuery.QUESTION)
               || asks(query, ServiceRange.QUESTION)
+              || asks(query, BuildQuery.QUESTION)
               || asks(query, VersionsQuery.QUESTION)
           ? null
           : "its service answers no direct queries";
@@ -191,6 +193,11 @@ public final class DirectQueryServer {
       } else if (asks(query, ServiceRange.QUESTION)) {
         finish(
             new DirectQuery.Answer(DirectQuery.Status.ANSWERED, watch.versions().range().encode()));
+        return;
+      } else if (asks(query, BuildQuery.QUESTION)) {
+        finish(
+            new DirectQuery.Answer(
+                DirectQuery.Status.ANSWERED, BuildQuery.encode(watch.versions().build())));
         return;
       } else if (asks(query, VersionsQuery.QUESTION)) {
         finish(new DirectQuery.Answer(DirectQuery.Status.ANSWERED, watch.inForce().get().encode()));

@@ -196,7 +196,7 @@ public final class ServiceExecutor {
     loss = new StateLoss(state, results::add, this::onLost);
     migrationUndo = new MigrationUndo(state);
     effects = new EffectDigests(service, null, digest -> {});
-    versions = new ServiceVersions(service, onFatal);
+    versions = new ServiceVersions(service, Optional.empty(), onFatal);
     timer = new ServiceTimer(service, () -> {});
     this.resultBytes = resultBytes;
     times = counters.latencies;
@@ -671,6 +671,7 @@ public final class ServiceExecutor {
   }
 
   private BatchExecution begin(Delivery delivery) {
+    versions.requireBuild(delivery.view(), inForce.get(), thrown.isVerified());
     listener.beforeBatch(delivery);
     effects.begin(delivery);
     long setBack = last.timestampMicros() - delivery.timestampMicros();

@@ -12,6 +12,7 @@ import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.rules.DeliveryRule;
+import dev.lockstep.protocol.view.Build;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.View;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Migrates a service when its version switches, and stops code that lacks the version in force
- * (RULES 49).
+ * (RULES 49). Another build than a view names counts as code that lacks the view's version.
  */
 @NullMarked
 public final class ServiceVersions {
@@ -57,6 +58,7 @@ public final class ServiceVersions {
   private final boolean mayGoOn;
 
   private final ServiceRange range;
+  private final Optional<Build> build;
   private final Consumer<String> onFatal;
 
   private final AtomicInteger lastBarred = new AtomicInteger(-1);
@@ -64,8 +66,12 @@ public final class ServiceVersions {
   /** Looks in a row at which the code was too new for the group. */
   private int looksAhead;
 
+  /** The view of the last batch, if it takes this build. On the executing thread. */
+  private @Nullable View fitting;
+
   /** Throws {@link IllegalArgumentException} if the service's versions make no range. */
-  public ServiceVersions(Executable executable, Consumer<String> onFatal) {
+  public ServiceVersions(Executable executable, Optional<Build> build, Consumer<String> onFatal) {
+    this.build = build;
     service = VersionedService.of(executable);
     range = new ServiceRange(service.oldestVersion(), service.version());
     this.onFatal = onFatal;
@@ -89,6 +95,11 @@ public final class ServiceVersions {
     return range;
   }
 
+  /** Empty for a bundled service. */
+  public Optional<Build> build() {
+    return build;
+  }
+
   /** The view of a checkpoint's state, or of the group's first state if there is no checkpoint. */
   public static View viewOf(@Nullable Checkpoint checkpoint, View first) throws IOException {
     return checkpoint == null ? first : CheckpointViews.last(checkpoint.head(), first);
@@ -101,23 +112,24 @@ public final class ServiceVersions {
    * @param lastDecision of the log
    */
   public Optional<String> refusal(
-      ReplicaSetup given, StartState found, VersionsQuery start, long lastDecision) {
+      ReplicaSetup given, StartState found, VersionsQuery start, long lastDecision)
+      throws IOException {
     int first = start.inForce();
-    int newest = start.ofView();
+    View view = viewOf(found.checkpoint(), given.firstView());
     for (Domains.Restored restore : given.domains().restored()) {
-      newest = Math.max(newest, restore.view() == null ? 1 : restore.view().serviceVersion());
+      view = restore.view() == null ? view : later(view, restore.view());
     }
     for (Record each : found.records()) {
       if (each instanceof Record.Certified certified) {
-        View view = certified.view().view();
+        View next = certified.view().view();
         // Its peers will say whether a switch that it has not reached has failed.
-        newest =
-            mayLack(view) && view.firstInstance() > lastDecision
-                ? newest
-                : Math.max(newest, view.serviceVersion());
+        view = mayLack(next) && next.firstInstance() > lastDecision ? view : later(view, next);
       }
     }
-    newest = needed(newest, start);
+    int newest = needed(view.serviceVersion(), start);
+    if (isBarred(view, newest)) {
+      return Optional.of(otherBuild(view));
+    }
     boolean isFounder =
         found.kind() == StartState.Kind.FRESH && given.firstView().contains(given.self());
     if (newest > range.newest() || ((isFounder || lastDecision > 0) && newest < range.oldest())) {
@@ -127,6 +139,23 @@ public final class ServiceVersions {
     return found.checkpoint() == null || range.contains(first)
         ? Optional.empty()
         : Optional.of(lacks(first));
+  }
+
+  private static View later(View one, View other) {
+    int byVersion = Integer.compare(other.serviceVersion(), one.serviceVersion());
+    return byVersion > 0 || (byVersion == 0 && other.id() > one.id()) ? other : one;
+  }
+
+  /** Code with a higher version is a later fix, which the managers have not judged yet. */
+  private boolean isOtherBuild(View view) {
+    return view.codeVersion() == range.newest()
+        && view.build().isPresent()
+        && !view.build().equals(build);
+  }
+
+  /** Whether the view forbids this build to execute under that version. */
+  private boolean isBarred(View view, int version) {
+    return version == view.serviceVersion() && isOtherBuild(view);
   }
 
   /** Nobody needs the version of a switch that has failed. */
@@ -141,7 +170,17 @@ public final class ServiceVersions {
   boolean canExecute(View state, View next, DeliveryRule rule) {
     return state.serviceVersion() >= range.oldest()
         && (next.serviceVersion() == state.serviceVersion()
-            || !(mayLack(next) || (rule.bindsSwitchToCode(next) && isForOtherCode(next))));
+            || !(isForOtherBuild(next)
+                || mayLack(next)
+                || (rule.bindsSwitchToCode(next) && isForOtherCode(next))));
+  }
+
+  private boolean isForOtherBuild(View next) {
+    boolean isOther = isOtherBuild(next);
+    if (isOther && lastBarred.getAndSet(next.id()) != next.id()) {
+      LOG.warn("the replica does not execute the switch, because {}", otherBuild(next));
+    }
+    return isOther;
   }
 
   /** No decision says whether a migration has failed, so only the code that it ran on knows. */
@@ -159,7 +198,8 @@ public final class ServiceVersions {
 
   /** Whether the code lacks the version of a view, which need not have come into force. */
   public boolean mayLack(View view) {
-    return view.serviceVersion() > range.newest() && GroupRule.UNDONE_MIGRATIONS.holdsIn(view);
+    return (view.serviceVersion() > range.newest() || isOtherBuild(view))
+        && GroupRule.UNDONE_MIGRATIONS.holdsIn(view);
   }
 
   /**
@@ -172,13 +212,33 @@ public final class ServiceVersions {
     looksAhead = hearsPeers && newest.serviceVersion() < range.oldest() ? looksAhead + 1 : 0;
     if (looksAhead > LOOKS_AHEAD
         || (newest.serviceVersion() > range.newest() && !mayLack(newest))) {
-      stopFor(newest.serviceVersion());
+      onFatal.accept(lacks(newest.serviceVersion()));
     }
   }
 
-  /** The group needs a version that this code lacks. Any thread. */
-  public void stopFor(int version) {
-    onFatal.accept(lacks(version));
+  /** Stops the replica unless it may run a version that a correct member has in force. */
+  public void requireInForce(View newest, int version) {
+    if (version > range.newest()) {
+      onFatal.accept(lacks(version));
+    } else if (isBarred(newest, version)) {
+      onFatal.accept(otherBuild(newest));
+    }
+  }
+
+  /**
+   * Precedes {@link #enter}, with the batch's view.
+   *
+   * @throws EffectCheck.Stopped if this build must not execute the batch
+   */
+  @SuppressWarnings("ReferenceEquality") // an equal view only costs another look
+  void requireBuild(@Nullable View view, VersionsQuery before, boolean verified) {
+    if (view == null || view == fitting) {
+      return;
+    } else if (!isOtherBuild(view)) {
+      fitting = view;
+    } else if (isBarred(view, needed(view.serviceVersion(), before))) {
+      stopIf(verified, otherBuild(view));
+    }
   }
 
   /**
@@ -251,6 +311,16 @@ public final class ServiceVersions {
       onFatal.accept(reason);
       throw new EffectCheck.Stopped(reason);
     }
+  }
+
+  private String otherBuild(View view) {
+    return ("the managers have approved build %s for version %d of the service, and this code is %s."
+            + " Run that build, or deploy a fix as code whose version() is above %d")
+        .formatted(
+            view.build().orElseThrow(),
+            view.serviceVersion(),
+            build.map(own -> "build " + own).orElse("a bundled service"),
+            view.codeVersion());
   }
 
   private String lacks(int version) {

@@ -5,10 +5,12 @@ import dev.lockstep.api.StoredValues;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.Replica;
+import dev.lockstep.protocol.view.Build;
 import dev.lockstep.replica.execution.CodeFindings;
 import dev.lockstep.replica.execution.CommandWatch;
 import dev.lockstep.replica.execution.EffectCheck;
 import dev.lockstep.replica.execution.EffectDigests;
+import dev.lockstep.replica.execution.ServiceCode;
 import dev.lockstep.replica.execution.ServiceExecutor;
 import dev.lockstep.replica.execution.ServiceFailures;
 import dev.lockstep.replica.execution.ServiceVersions;
@@ -68,7 +70,7 @@ public final class ServiceWatch {
     this.stored = stored;
     values = ValueCheck.of(given.service());
     findings = new CodeFindings(given);
-    versions = new ServiceVersions(given.service(), onFatal);
+    versions = new ServiceVersions(given.service(), ServiceCode.build(given.service()), onFatal);
     divergence = new DivergenceWatch(given.self(), given.data(), given.service());
     check =
         log instanceof DiskLog disk
@@ -199,6 +201,7 @@ public final class ServiceWatch {
   public void addTo(ObjectNode json) {
     json.putObject("code")
         .put("fingerprint", check.map(EffectCheck::code).orElse(null))
+        .put("build", versions.build().map(Build::toString).orElse(null))
         .put("oldestVersion", versions.range().oldest())
         .put("version", versions.range().newest())
         .put("versionInForce", inForce().get().inForce());

@@ -49,8 +49,6 @@ public final class VersionPoll {
     long reached =
         new QuorumSystem(newest, QuorumRule.STANDARD)
             .reachedByOneCorrect(id -> inForce.getOrDefault(id, 0));
-    if (reached > versions.range().newest()) {
-      versions.stopFor((int) reached);
-    }
+    versions.requireInForce(newest, (int) reached);
   }
 }

@@ -252,24 +252,25 @@ final class RestoredGroup {
 
   /** The view that follows the backup's. */
   View view(Backup backup) {
-    return new View(
-            backup.views().at(backup.instance()).id() + 1,
-            backup.instance() + 1,
-            today.mode(),
-            today.window(),
-            group.members(),
-            group.faults(),
-            leaders,
-            0,
-            group.limits(),
-            group.learners(),
-            group.managers(),
-            group.revoked())
-        .withRulesVersion(group.rulesVersion())
-        .approved(Approval.NONE)
-        .raisedTo(
-            Extensions.ofService(
-                Math.max(
-                    leastServiceVersion, backup.views().at(backup.instance()).serviceVersion())));
+    int ofState = backup.views().at(backup.instance()).serviceVersion();
+    View next =
+        new View(
+                backup.views().at(backup.instance()).id() + 1,
+                backup.instance() + 1,
+                today.mode(),
+                today.window(),
+                group.members(),
+                group.faults(),
+                leaders,
+                0,
+                group.limits(),
+                group.learners(),
+                group.managers(),
+                group.revoked())
+            .withRulesVersion(group.rulesVersion())
+            .approved(Approval.NONE)
+            .raisedTo(Extensions.ofService(Math.max(leastServiceVersion, ofState)));
+    // If the named build cannot migrate, only this lets corrected code repeat the switch.
+    return ofState < next.serviceVersion() ? next.withoutBuild() : next;
   }
 }

@@ -34,7 +34,8 @@ public final class ServiceCodeLines {
       if (!row.path("service").asText().startsWith("dev.lockstep.")) {
         replicasByCode
             .computeIfAbsent(
-                Text.printable(code.path("fingerprint").asText()) + " (" + range + ")",
+                Text.printable(
+                    code.path("fingerprint").asText() + " (" + range + ")" + build(code)),
                 any -> new ArrayList<>())
             .add(row.path("replica").asInt());
       }
@@ -43,12 +44,17 @@ public final class ServiceCodeLines {
     replicasByCode.forEach(
         (code, ids) -> lines.add("Service code %s runs on replicas %s.".formatted(code, ids)));
     if (!lines.isEmpty() || (hasVersions && canSwitch)) {
-      lines.add(describeVersion(answers, witnesses));
+      lines.add(describeVersion(answers, witnesses, replicasByCode.size() <= 1));
     }
     return lines;
   }
 
-  private static String describeVersion(List<? extends JsonNode> answers, Witnesses witnesses) {
+  private static String build(JsonNode code) {
+    return code.path("build").isTextual() ? " with build " + code.path("build").asText() : "";
+  }
+
+  private static String describeVersion(
+      List<? extends JsonNode> answers, Witnesses witnesses, boolean isOneBuild) {
     List<? extends JsonNode> believed = witnesses.believed(answers, ServiceCodeLines::inForce);
     if (believed.isEmpty()) {
       return answers.stream()
@@ -70,7 +76,7 @@ public final class ServiceCodeLines {
     return "The service runs version %d%s."
         .formatted(
             believed.stream().mapToInt(ServiceCodeLines::inForce).reduce(1, Math::max),
-            common > ofView
+            common > ofView && isOneBuild
                 ? "; 'lockstep view upgrade-service DIR' switches to version " + common
                 : "");
   }

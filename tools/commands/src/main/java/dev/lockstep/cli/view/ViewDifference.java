@@ -104,6 +104,7 @@ public final class ViewDifference {
     if (view.codeVersion() > view.serviceVersion()) {
       all.add("switch by code of version " + view.codeVersion());
     }
+    view.build().ifPresent(build -> all.add("service build " + build));
     if (view.timeCorrections() > 0) {
       all.add("corrections of the group's time " + view.timeCorrections());
     }
@@ -179,6 +180,7 @@ public final class ViewDifference {
     if (after.serviceVersion() > shown.serviceVersion()) {
       shown = shown.withServiceVersion(after.serviceVersion());
     }
+    shown = after.build().map(shown::withBuild).orElse(shown);
     if (after.codeVersion() > shown.codeVersion()) {
       shown = shown.withCodeVersion(after.codeVersion());
     }

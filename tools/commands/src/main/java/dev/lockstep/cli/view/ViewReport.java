@@ -51,6 +51,7 @@ final class ViewReport {
     if (view.hasLaterService()) {
       out.println("service version " + view.serviceVersion());
     }
+    view.build().ifPresent(build -> out.println("service build " + build));
     if (!limits.policy().equals(Policy.DEFAULT)) {
       out.println("policy " + policy(limits.policy()));
     }

@@ -49,7 +49,7 @@ final class ViewUpgradeServiceCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     try (GroupSession group = view.open()) {
       View now = group.manager().view();
-      int wanted = version == null ? new DeployedVersions(group).newest() : version;
+      int wanted = version == null ? DeployedVersions.of(group).newest() : version;
       if (wanted == now.serviceVersion()) {
         SwitchOutcome.require(group);
         group.say(

@@ -30,6 +30,25 @@ class StatusLinesTest {
     assertThat(ServiceCodeLines.of(List.of(builtIn(1, 1)), new Witnesses(1), true)).isEmpty();
   }
 
+  private static ObjectNode own(int replica, String build) {
+    ObjectNode row = builtIn(1, 2).put("replica", replica).put("service", "com.acme.Bank");
+    ((ObjectNode) row.path("code")).put("build", build);
+    return row;
+  }
+
+  @Test
+  void differentBuildsAreShownAndNoSwitchIsSuggested() {
+    assertThat(ServiceCodeLines.of(List.of(own(0, "aa"), own(1, "bb")), new Witnesses(1), true))
+        .containsExactly(
+            "Service code 0 (versions 1 to 2) with build aa runs on replicas [0].",
+            "Service code 0 (versions 1 to 2) with build bb runs on replicas [1].",
+            "The service runs version 1.");
+    assertThat(ServiceCodeLines.of(List.of(own(0, "aa"), own(1, "aa")), new Witnesses(1), true))
+        .last()
+        .asString()
+        .contains("upgrade-service");
+  }
+
   @Test
   void aHealthyReplicaNamesADivergedOneOnAnotherMachine() {
     ObjectNode healthy = builtIn(1, 1);
