@@ -1,14 +1,17 @@
 package dev.lockstep.simulator;
 
+import dev.lockstep.api.Enrolment;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.View;
+import java.util.Map;
 
 /**
  * Something that an {@link Observer} sees of a run: only what crosses the border of a correct
@@ -170,6 +173,20 @@ public sealed interface Sighting {
 
   /** The managers have signed a valid change, or have seen its view in force. */
   record Changing(boolean isDone) implements Sighting {}
+
+  /** The connections of this client prove these claims. */
+  record Enrolled(ClientId client, Endorsement certificate) implements Sighting {}
+
+  /**
+   * Under an access policy, the service of a correct replica has got these commands of a batch.
+   *
+   * @param callers by the commands' positions
+   */
+  record Admitted(int replica, long instance, Map<Integer, Enrolment> callers)
+      implements Sighting {}
+
+  /** An organisation's client accepts this result of an ordered request with one command. */
+  record Answered(Request request, Bytes result) implements Sighting {}
 
   /** The run is over. */
   record Ended() implements Sighting {}

@@ -5,6 +5,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
 import dev.lockstep.protocol.view.View;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -72,6 +73,16 @@ public final class SimCrypto implements Verifier {
 
   public Signer managerSigner(int manager) {
     return statement -> sign(secretOf(managerKey(manager)), statement);
+  }
+
+  /** The claims with the signature of the authority that has this key, whichever they name. */
+  public Endorsement endorse(Bytes authorityKey, ClientId client, Endorsement claims) {
+    return claims.withProof(sign(secretOf(authorityKey), claims.statement(Digest.ZERO, client)));
+  }
+
+  @Override
+  public boolean endorses(Bytes authorityKey, ClientId client, Endorsement endorsement) {
+    return key(authorityKey, endorsement.statement(Digest.ZERO, client), endorsement.proof());
   }
 
   private long secretOf(Bytes publicKey) {

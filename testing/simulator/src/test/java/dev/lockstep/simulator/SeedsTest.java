@@ -50,6 +50,12 @@ class SeedsTest {
     assertThat(run(1, 6, Restrictions.smallRuns().withContacts()).failures()).isEmpty();
   }
 
+  @Test
+  @Tag("integration")
+  void soAreRunsWithOrganisations() {
+    assertThat(run(1, 6, Restrictions.smallRuns().withAccess()).failures()).isEmpty();
+  }
+
   /** The fresh seeds of the slow suites take each option alone. */
   @Test
   @Tag("slow")

@@ -124,6 +124,12 @@ final class SimCommand implements Callable<Integer> {
   @Option(names = "--contacts", description = "Send calls through contacts, some of them faulty.")
   private boolean contacts;
 
+  @Option(
+      names = "--access",
+      description =
+          "Add organisations, one of which lies, and a changing access policy. Implies --changes.")
+  private boolean access;
+
   @Option(names = "--replicas", paramLabel = "N", description = "Number of replicas.")
   private Integer replicas;
 
@@ -230,7 +236,7 @@ final class SimCommand implements Callable<Integer> {
     try {
       return new Restrictions(
           replicas, tolerate, drawn, window, adversary, fault, small, changes, bundles, geo, store,
-          leases, contacts);
+          leases, contacts, access);
     } catch (IllegalArgumentException e) {
       throw bad(e.getMessage() + "; 'lockstep sim --list' names all");
     }

@@ -28,6 +28,7 @@ public final class Checkers {
         new ValidityChecker(context),
         new TimeChecker(context),
         new TimeSpeedChecker(),
+        new AccessChecker(context),
         new StateChecker(),
         new RegencyChecker(context),
         new NeedlessChangeChecker(context.settleMicros(), context.changeAllowance()),

@@ -60,8 +60,10 @@ public final class ReplyChecker implements Observer {
   private long length;
 
   private final int resultBytes;
+  private final AccessModel access;
 
   public ReplyChecker(CheckContext context) {
+    access = new AccessModel(context);
     resultBytes = context.view().limits().replyCacheBytes();
   }
 
@@ -91,7 +93,7 @@ public final class ReplyChecker implements Observer {
         continue;
       }
       Bytes result =
-          Bundle.execute(request, each -> service.execute(new Bytes(each)).array(), resultBytes);
+          Bundle.execute(request, each -> execute(delivery, command, each).array(), resultBytes);
       executed.put(
           new Place(command.session(), command.sequence()),
           new Executed(request.digest(), length, ResultDigest.of(Outcome.EXECUTED, result)));
@@ -107,6 +109,11 @@ public final class ReplyChecker implements Observer {
                 + since);
       }
     }
+  }
+
+  private Bytes execute(Delivery delivery, Delivery.Command request, byte[] command) {
+    Bytes ofHost = access.execute(delivery, request, command).reply();
+    return ofHost == null ? service.execute(new Bytes(command)) : ofHost;
   }
 
   private void replied(int replica, Reply reply) {

@@ -12,6 +12,7 @@ import dev.lockstep.protocol.client.ClientResult;
 import dev.lockstep.protocol.client.Invocation;
 import dev.lockstep.protocol.client.Lane;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
 import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenedResult;
@@ -19,6 +20,7 @@ import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.TentativeReply;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.simulator.Consortium;
 import dev.lockstep.simulator.Sighting;
 import dev.lockstep.simulator.Violation;
 import dev.lockstep.simulator.machine.Cluster;
@@ -117,7 +119,8 @@ final class ClientHost implements ClientActions, ContactClient.Host {
                 world.config().view(),
                 timing,
                 world.crypto().secretDigest(1_000_003L * (place + 1) + process),
-                QUEUED_CALLS),
+                QUEUED_CALLS,
+                enrol()),
             world.rules().quorum(),
             world.rules().progress(),
             world.crypto().clientSigner(id),
@@ -128,6 +131,15 @@ final class ClientHost implements ClientActions, ContactClient.Host {
     this.callTimeout = callTimeout;
     bundler = world.config().workload().bundles() ? new Bundler(client, FIRST, any -> {}) : null;
     Arrays.setAll(lanes, lane -> new Lane(FIRST + 1 + lane));
+  }
+
+  private Bytes enrol() {
+    if (!world.config().view().hasAccessPolicy()) {
+      return Bytes.EMPTY;
+    }
+    Endorsement claims =
+        Consortium.claims(Consortium.ACME, Long.MAX_VALUE, List.of(Consortium.WORKER));
+    return world.enrol(id, Consortium.ACME, claims).encode();
   }
 
   // ---- events

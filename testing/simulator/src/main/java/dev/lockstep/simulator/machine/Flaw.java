@@ -1,11 +1,16 @@
 package dev.lockstep.simulator.machine;
 
 import dev.lockstep.network.contact.ContactRule;
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.bytes.CodecLimits;
+import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.ledger.RepairRule;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.Replica;
+import dev.lockstep.simulator.SimCrypto;
 import java.util.List;
 
 /**
@@ -129,6 +134,21 @@ public interface Flaw {
   /** Whether a restore is a request to the replica; if not, it writes into the data folder. */
   default boolean restoresByRequest() {
     return true;
+  }
+
+  /** The batch that the host executes in place of the core's. It may sign for anybody. */
+  default Delivery executes(Delivery delivery, SimCrypto crypto) {
+    return delivery;
+  }
+
+  /** What a checkpoint holds in place of the core's head. */
+  default Bytes stores(Bytes head, CodecLimits limits) throws DecodeException {
+    return head;
+  }
+
+  /** The head that the host installs in place of that of a peer's checkpoint. */
+  default Bytes installs(Bytes head, CodecLimits limits) throws DecodeException {
+    return head;
   }
 
   /** Whether the signature of an ACCEPT is checked. */

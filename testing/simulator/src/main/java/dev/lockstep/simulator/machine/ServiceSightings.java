@@ -1,11 +1,13 @@
 package dev.lockstep.simulator.machine;
 
+import dev.lockstep.api.Enrolment;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.replica.execution.ExecutionListener;
 import dev.lockstep.simulator.Sighting;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /** Shows the checkers what the service of a process does. */
@@ -20,7 +22,11 @@ record ServiceSightings(World world, ReplicaProcess process, SimService service)
   @Override
   public void onExecuted(long instance, boolean isVerified) {
     Digest state = service.takeHashAfter(instance);
+    Map<Integer, Enrolment> callers = service.takeAdmittedOrNull(instance);
     if (isVerified) {
+      if (callers != null) {
+        process.saw(new Sighting.Admitted(process.id(), instance, callers));
+      }
       process.saw(new Sighting.Executed(process.id(), instance, state));
       if (process.isCorrect() && service.lastInstance() == instance) {
         world.onServiceVersion(service.versionInForce());

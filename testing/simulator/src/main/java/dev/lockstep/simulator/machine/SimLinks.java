@@ -2,6 +2,7 @@ package dev.lockstep.simulator.machine;
 
 import dev.lockstep.network.contact.ContactFrame;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.View;
@@ -138,6 +139,11 @@ final class SimLinks implements Links {
         network.send(id, world.endpoint(client), leaves, environment.reached());
       }
     }
+  }
+
+  @Override
+  public @Nullable Endorsement claimsOf(ClientId client) {
+    return world.certificateOrNull(client);
   }
 
   @Override

@@ -1,6 +1,9 @@
 package dev.lockstep.simulator.machine;
 
+import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.Enrolment;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Need;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.api.Snapshot;
@@ -12,6 +15,7 @@ import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.port.Delivery.Command;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.simulator.Consortium;
 import dev.lockstep.simulator.SimCrypto;
 import dev.lockstep.simulator.plan.Fault;
 import dev.lockstep.storage.rolling.RollingStore;
@@ -19,6 +23,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -26,7 +32,7 @@ import java.util.TreeMap;
  * delivery tells it goes into its state, so that a difference between replicas anywhere shows in
  * the hash. It has every version, and where the rules allow it, one migration in three fails.
  */
-class SimService implements SingleExecutable, Recoverable, VersionedService {
+class SimService implements SingleExecutable, Recoverable, VersionedService, AccessControlled {
   // Registers that no client writes.
   static final long TIME = Long.MIN_VALUE;
   static final long DEADLINE = Long.MIN_VALUE + 1;
@@ -74,6 +80,9 @@ class SimService implements SingleExecutable, Recoverable, VersionedService {
 
   /** Of the states after the batches that were executed, and are not delivered yet. */
   private final TreeMap<Long, Digest> hashes = new TreeMap<>();
+
+  /** Of the same batches: the callers that an access policy has admitted, by position. */
+  private final TreeMap<Long, Map<Integer, Enrolment>> admitted = new TreeMap<>();
 
   /** Of the present batch. */
   private View view;
@@ -123,6 +132,9 @@ class SimService implements SingleExecutable, Recoverable, VersionedService {
   void begin(Delivery delivery) {
     hashes.put(state.executed, stateHash());
     view = delivery.view();
+    if (view.hasAccessPolicy()) {
+      admitted.put(delivery.instance(), new TreeMap<>());
+    }
     state.executed = delivery.instance();
     note(delivery.instance());
     note(delivery.timestampMicros());
@@ -150,7 +162,17 @@ class SimService implements SingleExecutable, Recoverable, VersionedService {
   }
 
   @Override
+  public List<Need> needs(byte[] command, Kind kind) {
+    return List.of(Consortium.needOf(command));
+  }
+
+  @Override
   public byte[] executeOrdered(byte[] command, MessageContext context) {
+    if (context.permissionsOrNull() != null) {
+      admitted
+          .get(context.instance())
+          .put(context.position(), context.permissionsOrNull().enrolment());
+    }
     KvOperation operation = KvOperation.decodeOrNull(new Bytes(command));
     if (operation != null && operation.isRead() && marksReads) {
       context.markAsRead();
@@ -352,6 +374,11 @@ class SimService implements SingleExecutable, Recoverable, VersionedService {
         state.contents ^ (store == null ? 0 : store.hash()),
         state.executed,
         (long) state.copies << 32 | state.registers.size());
+  }
+
+  /** Whose commands it has got in a batch that is delivered now; null without an access policy. */
+  Map<Integer, Enrolment> takeAdmittedOrNull(long instance) {
+    return admitted.remove(instance);
   }
 
   /** The hash of the state after a batch that is delivered now. Later ones may have run ahead. */

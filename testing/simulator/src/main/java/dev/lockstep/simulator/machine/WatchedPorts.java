@@ -1,6 +1,8 @@
 package dev.lockstep.simulator.machine;
 
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.bytes.CodecLimits;
+import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
@@ -77,7 +79,23 @@ record WatchedPorts(World world, Machine machine, ReplicaProcess process, Action
   @Override
   public void install(Checkpoint checkpoint) {
     process.onInstall();
-    ports.install(checkpoint);
+    Bytes head = flawed(checkpoint.head(), world.flaw()::installs);
+    ports.install(
+        new Checkpoint(
+            checkpoint.instance(), head, checkpoint.contentBytes(), checkpoint.pieces()));
+  }
+
+  private interface HeadFlaw {
+    Bytes apply(Bytes head, CodecLimits limits) throws DecodeException;
+  }
+
+  /** A forged head that the mutant cannot read stays as it is. */
+  private Bytes flawed(Bytes head, HeadFlaw flaw) {
+    try {
+      return flaw.apply(head, world.config().view().codecLimits());
+    } catch (DecodeException forged) {
+      return head;
+    }
   }
 
   @Override
@@ -99,13 +117,13 @@ record WatchedPorts(World world, Machine machine, ReplicaProcess process, Action
               + " "
               + delivery.commands().stream().map(Delivery.Command::request).toList());
     }
-    ports.deliver(delivery);
+    ports.deliver(world.flaw().executes(delivery, world.crypto()));
   }
 
   @Override
   public void runAhead(Delivery delivery) {
     process.saw(new Sighting.RanAhead(machine.id(), delivery.instance()));
-    ports.runAhead(delivery);
+    ports.runAhead(world.flaw().executes(delivery, world.crypto()));
   }
 
   @Override
@@ -173,7 +191,7 @@ record WatchedPorts(World world, Machine machine, ReplicaProcess process, Action
 
   @Override
   public void checkpoint(long instance, Supplier<Bytes> head, boolean provisional) {
-    ports.checkpoint(instance, head, provisional);
+    ports.checkpoint(instance, () -> flawed(head.get(), world.flaw()::stores), provisional);
   }
 
   @Override

@@ -2,9 +2,11 @@ package dev.lockstep.simulator.machine;
 
 import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Endorsement;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.rules.Rules;
 import dev.lockstep.protocol.view.Domains;
+import dev.lockstep.simulator.Consortium;
 import dev.lockstep.simulator.Describe;
 import dev.lockstep.simulator.Observer;
 import dev.lockstep.simulator.Sighting;
@@ -14,7 +16,9 @@ import dev.lockstep.simulator.Violation;
 import dev.lockstep.simulator.plan.RunConfig;
 import dev.lockstep.simulator.plan.RunConfigDraw;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
@@ -39,6 +43,7 @@ public final class World {
   private final SplittableRandom storage;
   private final boolean[] byzantine;
   private final int clientPlaces;
+  private final Map<ClientId, Endorsement> certificates = new HashMap<>();
   private final Figures figures = new Figures();
 
   private long now;
@@ -245,6 +250,18 @@ public final class World {
 
   public static ClientId clientId(int place) {
     return new ClientId(0, place + 1);
+  }
+
+  /** The organisation signs the claims, and the client's connections prove them from now on. */
+  public Endorsement enrol(ClientId client, String organisation, Endorsement claims) {
+    Endorsement certificate = crypto.endorse(Consortium.keyOf(organisation), client, claims);
+    certificates.put(client, certificate);
+    saw(new Sighting.Enrolled(client, certificate));
+    return certificate;
+  }
+
+  Endorsement certificateOrNull(ClientId client) {
+    return certificates.get(client);
   }
 
   public int clientEndpoint(int place) {

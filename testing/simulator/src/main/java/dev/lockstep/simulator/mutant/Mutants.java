@@ -40,7 +40,8 @@ public final class Mutants {
             BackupMutants.all(),
             LeaseMutants.all(),
             ServiceMutants.all(),
-            ContactMutants.all())
+            ContactMutants.all(),
+            AccessMutants.all())
         .flatMap(List::stream)
         .toList();
   }

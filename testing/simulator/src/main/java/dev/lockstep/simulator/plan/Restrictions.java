@@ -21,6 +21,7 @@ import dev.lockstep.simulator.adversary.follower.FaultyContact;
  * @param store the service has rolling checkpoints, or the interval between checkpoints grows
  * @param leases the group tolerates only crashes, its leader has leases, and clocks drift
  * @param contacts clients call through contacts, in groups that suit them
+ * @param access the group has organisations and an access policy, which a manager changes too
  */
 public record Restrictions(
     Integer replicas,
@@ -35,20 +36,23 @@ public record Restrictions(
     boolean geo,
     boolean store,
     boolean leases,
-    boolean contacts) {
+    boolean contacts,
+    boolean access) {
 
   /** In {@link #adversary} and {@link #fault}: none at all. */
   public static final String NONE = "none";
 
   private static final Restrictions FREE =
       new Restrictions(
-          null, null, null, null, null, null, false, false, false, false, false, false, false);
+          null, null, null, null, null, null, false, false, false, false, false, false, false,
+          false);
 
   public Restrictions {
     if (leases && mode == View.Mode.BYZANTINE) {
       throw new IllegalArgumentException("only crash mode has leases");
     }
     mode = leases ? View.Mode.CRASH : mode;
+    changes |= access;
     contacts |= FaultyContact.NAME.equals(adversary) || ClientBadTags.NAME.equals(adversary);
     if (fault != null && !fault.equals(NONE) && Fault.byLabelOrNull(fault) == null) {
       throw new IllegalArgumentException("there is no fault named " + fault);
@@ -69,73 +73,79 @@ public record Restrictions(
 
   public static Restrictions smallRuns() {
     return new Restrictions(
-        null, null, null, null, null, null, true, false, false, false, false, false, false);
+        null, null, null, null, null, null, true, false, false, false, false, false, false, false);
   }
 
   public Restrictions withAdversary(String name) {
     return new Restrictions(
         replicas, tolerate, mode, window, name, fault, small, changes, bundles, geo, store, leases,
-        contacts);
+        contacts, access);
   }
 
   public Restrictions withFault(String name) {
     return new Restrictions(
         replicas, tolerate, mode, window, adversary, name, small, changes, bundles, geo, store,
-        leases, contacts);
+        leases, contacts, access);
   }
 
   public Restrictions withMode(View.Mode newMode) {
     return new Restrictions(
         replicas, tolerate, newMode, window, adversary, fault, small, changes, bundles, geo, store,
-        leases, contacts);
+        leases, contacts, access);
   }
 
   public Restrictions withWindow(int newWindow) {
     return new Restrictions(
         replicas, tolerate, mode, newWindow, adversary, fault, small, changes, bundles, geo, store,
-        leases, contacts);
+        leases, contacts, access);
   }
 
   public Restrictions withReplicas(int number, int faults) {
     return new Restrictions(
         number, faults, mode, window, adversary, fault, small, changes, bundles, geo, store, leases,
-        contacts);
+        contacts, access);
   }
 
   public Restrictions withChanges() {
     return new Restrictions(
         replicas, tolerate, mode, window, adversary, fault, small, true, bundles, geo, store,
-        leases, contacts);
+        leases, contacts, access);
   }
 
   public Restrictions withBundles() {
     return new Restrictions(
         replicas, tolerate, mode, window, adversary, fault, small, changes, true, geo, store,
-        leases, contacts);
+        leases, contacts, access);
   }
 
   public Restrictions withGeo() {
     return new Restrictions(
         replicas, tolerate, mode, window, adversary, fault, small, changes, bundles, true, store,
-        leases, contacts);
+        leases, contacts, access);
   }
 
   public Restrictions withStore() {
     return new Restrictions(
         replicas, tolerate, mode, window, adversary, fault, small, changes, bundles, geo, true,
-        leases, contacts);
+        leases, contacts, access);
   }
 
   public Restrictions withLeases() {
     return new Restrictions(
         replicas, tolerate, mode, window, adversary, fault, small, changes, bundles, geo, store,
-        true, contacts);
+        true, contacts, access);
   }
 
   public Restrictions withContacts() {
     return new Restrictions(
         replicas, tolerate, mode, window, adversary, fault, small, changes, bundles, geo, store,
-        leases, true);
+        leases, true, access);
+  }
+
+  public Restrictions withAccess() {
+    return new Restrictions(
+        replicas, tolerate, mode, window, adversary, fault, small, changes, bundles, geo, store,
+        leases, contacts, true);
   }
 
   /** As options of {@code ./lockstep sim}, with a leading space if there are any. */
@@ -144,7 +154,9 @@ public record Restrictions(
     if (small) {
       out.append(" --small");
     }
-    if (changes) {
+    if (access) {
+      out.append(" --access");
+    } else if (changes) {
       out.append(" --changes");
     }
     if (bundles) {

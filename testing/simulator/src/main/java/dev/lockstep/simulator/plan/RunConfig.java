@@ -152,9 +152,10 @@ public record RunConfig(
         PlotDraw.of(usual)
             .orElseGet(
                 () ->
-                    ContactDraw.apply(
-                        LeaseDraw.apply(
-                            StoreDraw.apply(QuietDraw.apply(StrandedDraw.apply(usual)))))));
+                    AccessDraw.apply(
+                        ContactDraw.apply(
+                            LeaseDraw.apply(
+                                StoreDraw.apply(QuietDraw.apply(StrandedDraw.apply(usual))))))));
   }
 
   /** Whether the plan has a fault of this class. */
@@ -285,6 +286,9 @@ public record RunConfig(
     }
     if (origin.contacts()) {
       labels.add("contacts");
+    }
+    if (view.hasAccessPolicy()) {
+      labels.add("access");
     }
     if (workload.pushes()) {
       labels.add("pushes");

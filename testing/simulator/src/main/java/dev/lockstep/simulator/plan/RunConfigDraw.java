@@ -241,8 +241,9 @@ public final class RunConfigDraw {
     }
     int n = restrictions.replicas() != null ? restrictions.replicas() : factor * faults + 1 + spare;
     Limits limits = drawLimits(random, timeout, mode == Mode.BYZANTINE && !unsigned);
-    boolean hasPolicy =
-        !restrictions.contacts() && chance(stream(seed, "local policy"), LOCAL_POLICY_PERCENT);
+    // Revocations must also be rolled back, which takes a policy with tentative replies.
+    int percent = restrictions.access() ? 2 * LOCAL_POLICY_PERCENT : LOCAL_POLICY_PERCENT;
+    boolean hasPolicy = !restrictions.contacts() && chance(stream(seed, "local policy"), percent);
     if (restrictions.geo() || hasPolicy) {
       limits = limits.with(GeoDraw.policy(seed));
     }
@@ -303,7 +304,7 @@ public final class RunConfigDraw {
   }
 
   private Limits drawLimits(SplittableRandom random, long timeout, boolean signed) {
-    int requestBytes = 1_024;
+    int requestBytes = restrictions.access() ? 2_048 : 1_024; // a change holds the whole policy
     int sessionWindow = between(random, 1, 8);
     SplittableRandom client = stream(seed, "client");
     int inFlight = chance(client, 50) ? 4096 : between(client, 1, 2 * sessionWindow);

@@ -26,6 +26,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 
 /**
  * What the managers of a group do to it in a random run (RULES 32 to 35): replicas come, follow,
@@ -67,6 +68,9 @@ final class Changes {
 
   private ViewChange.Request last;
 
+  /** Null in a group without an access policy. */
+  private Function<View, ViewChange> policyChanges;
+
   Changes(Cluster cluster, List<ByzantineClient> liars, SplittableRandom random) {
     world = cluster.world();
     this.random = random;
@@ -74,6 +78,11 @@ final class Changes {
     this.liars = liars;
     until = world.config().healAt() / (world.config().pace() == Pace.STEADY ? 1 : 3);
     next = world.config().replicas();
+  }
+
+  /** Half of the changes are then these. */
+  void include(Function<View, ViewChange> ofPolicy) {
+    policyChanges = ofPolicy;
   }
 
   void start() {
@@ -198,6 +207,9 @@ final class Changes {
     ViewChange same = ViewChange.of(view);
     if (world.config().has(Fault.CORRECTED_CODE) && random.nextBoolean()) {
       return serviceSwitch(view);
+    }
+    if (policyChanges != null && random.nextBoolean()) {
+      return policyChanges.apply(view);
     }
     for (int liar : world.byzantine()) {
       if (world.config().adversaries().get(liar).contains(WithholdFirst.NAME)

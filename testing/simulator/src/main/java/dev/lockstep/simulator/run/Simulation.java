@@ -83,7 +83,8 @@ public final class Simulation {
   public Simulation(RunConfig config, Variant variant, List<Observer> observers, Tracer tracer) {
     this.config = config;
     int keyedCallers = config.has(Fault.KEY_RETRY) ? 1 : 0;
-    cluster = new Cluster(config, variant, observers, tracer, Map.of(), keyedCallers);
+    int enrolled = config.view().hasAccessPolicy() ? OrganisationWork.CLIENTS : 0;
+    cluster = new Cluster(config, variant, observers, tracer, Map.of(), keyedCallers + enrolled);
     world = cluster.world();
     if (config.seed() % 2 != 0) {
       cluster.network().closeLinksOnFaults();
@@ -265,6 +266,15 @@ public final class Simulation {
     }
     if (config.joiners() > 0 && config.faults().stream().noneMatch(each -> each.fault().isPlot())) {
       changes = new Changes(cluster, liars, RunConfigDraw.stream(config.seed(), "changes"));
+      if (config.view().hasAccessPolicy()) {
+        OrganisationWork organisations =
+            new OrganisationWork(
+                cluster,
+                world.managersPlace() - OrganisationWork.CLIENTS,
+                RunConfigDraw.stream(config.seed(), "organisations"));
+        changes.include(organisations::change);
+        organisations.start();
+      }
       changes.start();
     }
     for (FaultEvent event : config.faults()) {
