@@ -2,6 +2,7 @@ package dev.lockstep.replica.peers;
 
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaSettings;
+import dev.lockstep.config.RevokedClients;
 import dev.lockstep.crypto.ClusterTrust;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.network.ClientListener;
@@ -20,6 +21,8 @@ import io.netty.channel.EventLoopGroup;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
@@ -40,7 +43,7 @@ public final class ReplicaNetwork {
   private final TlsIdentity identityOrNull;
   private final ClusterTrust known;
   private final Trust trust;
-  private volatile Revocations ordered = Revocations.NONE;
+  private final AtomicReference<Revocations> ordered = new AtomicReference<>(Revocations.NONE);
 
   /**
    * @param strangers on which connections are accepted and authenticated
@@ -64,7 +67,13 @@ public final class ReplicaNetwork {
             ? new TlsIdentity(credentials.tlsKey(), List.of(credentials.tlsCertificate()))
             : null;
     known = cluster.trust();
-    trust = trust(known, id -> settings.revoked().contains(id) || ordered.contains(id));
+    trust = trust(known, isRevoked(settings.revoked(), ordered));
+  }
+
+  /** Native TLS keeps it reachable, so it must not lead to the replica. */
+  private static Predicate<ClientId> isRevoked(
+      RevokedClients listed, AtomicReference<Revocations> ordered) {
+    return id -> listed.contains(id) || Objects.requireNonNull(ordered.get()).contains(id);
   }
 
   /** Whose TLS key is whose; to be told of those who join. */
@@ -74,7 +83,7 @@ public final class ReplicaNetwork {
 
   /** The clients that organisations have revoked may not connect. Any thread. */
   public void refuse(Revocations revoked) {
-    ordered = revoked;
+    ordered.set(revoked);
   }
 
   /** Admits whom {@code of} admits, unless the predicate says that an identity is revoked. */
