@@ -69,7 +69,7 @@ enum Workload {
           });
     }
   },
-  ETCD("etcd init", "", "etcd grant @g everyone read --prefix %d") {
+  ETCD("etcd init", "", "etcd quota @g 6%d000KiB --force") {
     @Override
     void write(TestGroup group, int number) {
       PutRequest.Builder put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("" + number));
