@@ -54,7 +54,7 @@ public record ClientDirectory(
     }
     KnownViews views = KnownViews.in(read.cluster().resolveSibling(KnownViews.FILE), cluster);
     ClusterTrust trust = cluster.trust();
-    trust.addAuthoritiesOf(views.newest(cluster.view()));
+    trust.follow(views.newest(cluster.view()));
     if (!cluster.isOpen() && !trust.isClient(new X509Certificate[] {credentials.certificate()})) {
       Instant end = trust.endOf(credentials.certificate());
       boolean withAuthority = end.isBefore(credentials.certificate().getNotAfter().toInstant());
@@ -69,7 +69,7 @@ public record ClientDirectory(
                           : "")
                   : "the client authority of "
                       + read.cluster()
-                      + " did not issue, or that is not valid yet, or the file 'views' beside it is too old")
+                      + " did not issue, or whose authority was dropped, or that is not valid yet, or the file 'views' beside it is too old")
               + "; 'lockstep client-cert DIR NAME --renew' renews it");
     }
     return new ClientDirectory(path, read.cluster(), cluster, read.settings(), credentials, views);

@@ -1,6 +1,7 @@
 package dev.lockstep.simulator.machine;
 
 import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.Enrolment;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Need;
@@ -162,7 +163,7 @@ class SimService implements SingleExecutable, Recoverable, VersionedService, Acc
   }
 
   @Override
-  public List<Need> needs(byte[] command, Kind kind) {
+  public List<Need> needs(byte[] command, CallKind kind) {
     return List.of(Consortium.needOf(command));
   }
 
