@@ -576,6 +576,9 @@ public record ClusterConfig(
     /** Without certificates and TLS, nobody can be told from another. */
     private Access access(X509Certificate admitting) {
       if (isOpen || !tls) {
+        Rule.require(
+            rules.stream().noneMatch(rule -> rule.subject().startsWith("client ")),
+            "everybody has all rights in a group that is open or has no TLS, so a list of clients would restrict nobody");
         return Access.OPEN.and(rules);
       } else if (!organisations.isEmpty()) {
         return new Access(organisations, Access.BUILT_IN).and(rules);

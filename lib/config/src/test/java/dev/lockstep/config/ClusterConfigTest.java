@@ -8,6 +8,7 @@ import dev.lockstep.crypto.ClientSigner;
 import dev.lockstep.crypto.ReplicaSigner;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.view.AccessRule;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.Policy;
@@ -44,6 +45,9 @@ class ClusterConfigTest {
                   place.apply(ClusterConfig.builder("x")).clientAuthority(other)))
           .allSatisfy(each -> assertThat(each.build().clientAuthorities()).containsExactly(other));
     }
+    List<AccessRule> listed = List.of(AccessRule.of(AccessRule.client(1, 2), "audit"));
+    assertThatThrownBy(builder().open().accessRules(listed)::build)
+        .hasMessageContaining("everybody has all rights");
     assertThatThrownBy(builder().open().clientAuthority(other)::build)
         .hasMessageContaining("contradict");
     assertThatThrownBy(builder().clientAuthority(other).open()::build)

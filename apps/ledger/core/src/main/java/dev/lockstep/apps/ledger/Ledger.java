@@ -22,6 +22,7 @@ import dev.lockstep.api.Snapshot;
 import dev.lockstep.api.TimedService;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.replica.kernel.Outbox;
+import dev.lockstep.protocol.view.Organisation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -78,6 +79,9 @@ public sealed class Ledger
   /** An entry's hashes give a guessable command away, so a right on some keys is not enough. */
   private static final List<Need> FOR_ENTRIES =
       List.of(Need.all(RECEIPT).or(Need.all(Need.READ)).or(Need.all(AUDIT)).or(Need.all(COMMIT)));
+
+  private static final List<Need> FOR_ROOM =
+      List.of(Need.someKey(Need.WRITE).or(Need.all(COMMIT)).or(Need.role(Organisation.OWNER)));
 
   private final Executable service;
   private final Recoverable state;
@@ -144,18 +148,22 @@ public sealed class Ledger
   public List<Need> needs(byte[] command, CallKind kind) {
     Operation operation = Operation.of(command);
     if (operation == null || !operation.isCalledAs(kind)) {
-      return AccessControlled.of(service, command, kind);
+      return serviceNeeds(command, kind);
     }
     return switch (operation) {
-      case CALL -> AccessControlled.of(service, Operation.argument(command), kind);
+      case CALL -> serviceNeeds(Operation.argument(command), kind);
       case APPEND ->
-          service instanceof Admission
-              ? AccessControlled.of(service, command, kind)
-              : kind.defaultNeeds();
+          service instanceof Admission ? serviceNeeds(command, kind) : kind.defaultNeeds();
       case HEAD, TILE, FRONTIER -> FOR_ENTRIES;
       case COMMANDS, AUDITORS -> List.of(Need.all(AUDIT));
       case SIZE, COMPLETE, QUOTA, SET_QUOTA, SET_AUDITORS -> List.of();
     };
+  }
+
+  /** An ordered call takes room, also if the service asks no right for it. */
+  private List<Need> serviceNeeds(byte[] command, CallKind kind) {
+    List<Need> needs = AccessControlled.of(service, command, kind);
+    return kind == CallKind.ORDERED && needs.isEmpty() ? FOR_ROOM : needs;
   }
 
   @Override

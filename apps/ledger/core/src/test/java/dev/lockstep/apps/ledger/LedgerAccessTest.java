@@ -9,6 +9,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.api.AccessControlled;
+import dev.lockstep.api.CallKind;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Need;
 import dev.lockstep.client.ServiceProxy;
@@ -41,6 +43,26 @@ class LedgerAccessTest {
           command.length == 0
               ? known
               : known + context.enrolment() + context.allows(Need.all("deploy")));
+    }
+  }
+
+  /** Its commands need no right, like those that the managers approve. */
+  private static final class Free extends Tally implements AccessControlled {
+    @Override
+    public List<Need> needs(byte[] command, CallKind kind) {
+      return List.of();
+    }
+  }
+
+  @Test
+  void aClientThatOnlyReadsMakesNoEntry() {
+    try (LocalCluster<Ledger> cluster = start(Free::new)) {
+      AccessTable<Operation> table =
+          new AccessTable<>(cluster, new LedgerClient(cluster.client())::size);
+      table.check(Operation.CALL, ORDERED, bytes("a"), "writer");
+      table.check(Operation.CALL, ORDERED, Operation.CALL.with(bytes("a")), "writer");
+      table.check(Operation.CALL, UNORDERED, bytes("a"), "writer", "reader", "monitor");
+      assertThat(cluster.enrol("boss", "owner").invokeOrdered(bytes("a"))).isNotEmpty();
     }
   }
 
