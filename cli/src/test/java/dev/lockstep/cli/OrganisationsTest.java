@@ -150,6 +150,13 @@ class OrganisationsTest extends GroupTest {
     group.ok("up @umbrella --service kv");
     decide(replace);
 
+    // These two replay the promotion, and their cluster.yaml does not know the newcomer.
+    for (String name : List.of("acme", "globex")) {
+      group.ok("down @" + name);
+      group.ok("up @" + name);
+    }
+    decide("grant @acme role:clerk read");
+
     group.ok("client-cert @umbrella una --role writer");
     group.ok("kv put @umbrella/client-una a 3");
     group.refused("kv get @hooli/client-heidi a --timeout 2");

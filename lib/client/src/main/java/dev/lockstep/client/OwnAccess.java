@@ -11,6 +11,7 @@ import dev.lockstep.protocol.message.Endorsement;
 import dev.lockstep.protocol.view.View;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -92,14 +93,18 @@ final class OwnAccess {
     } else if (reason.equals(Grants.EXPIRED)) {
       return "; " + renew + "' renews it";
     } else if (reason.equals(Grants.LACKS + Need.role(needed))) {
-      return "; " + renew + " --role " + needed + "' gives it that";
+      String kept =
+          claims == null
+              ? ""
+              : claims.roles().stream().map(role -> role + ",").collect(Collectors.joining());
+      return "; " + renew + " --role " + kept + needed + "' gives it that";
     }
     return reason.startsWith(Grants.LACKS)
         ? " for this call; 'lockstep grant DIR "
             + client
             + " "
             + (needed.equals("*") ? "all" : needed)
-            + "' gives it that, and so may another role"
+            + "' gives it that on all keys, and with --prefix on some"
         : "";
   }
 }

@@ -2,6 +2,9 @@ package dev.lockstep.crypto;
 
 import dev.lockstep.crypto.SignatureProvider.Check;
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.bytes.CodecLimits;
+import dev.lockstep.protocol.bytes.DecodeException;
+import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.ClientId;
@@ -110,6 +113,19 @@ public final class ClusterVerifier implements Verifier {
   public boolean replica(int replica, byte[] statement, Bytes signature) {
     Check check = replicas.get(replica);
     return check != null && check.verify(statement, signature.array());
+  }
+
+  @Override
+  public boolean member(int replica, Bytes keyInView, byte[] statement, Bytes signature) {
+    if (keyInView.length() == 0) {
+      return replica(replica, statement, signature);
+    }
+    try {
+      Decoder in = new Decoder(keyInView.array(), CodecLimits.DEFAULTS);
+      return key(in.bytes(keyInView.length(), "key"), statement, signature);
+    } catch (DecodeException e) {
+      return false;
+    }
   }
 
   @Override

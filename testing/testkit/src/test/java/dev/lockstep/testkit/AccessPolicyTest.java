@@ -196,7 +196,8 @@ class AccessPolicyTest {
           .hasMessageContaining("'lockstep client-cert DIR carol --renew --role ROLE'");
       ServiceProxy reader = cluster.enrol("dave", "reader");
       assertThatThrownBy(() -> reader.invokeOrdered(ANY))
-          .hasMessageContaining("'lockstep grant DIR " + id(reader) + " write'");
+          .hasMessageContaining(
+              "'lockstep grant DIR " + id(reader) + " write' gives it that on all keys");
     }
   }
 

@@ -94,11 +94,12 @@ public final class Newcomer {
     group.change(now -> now.withLearner(Contact.toView(replica)));
     group.saveReplicas();
     group.say(
-        "%s the owner of replica %d copies cluster.yaml and views from %s, and starts it. Then run '%s'.",
+        "%s the owner of replica %d copies cluster.yaml and views from %s, and starts it. Then run '%s'%s.",
         group.isProposing() ? "Once that is carried out," : "Now",
         id(),
         group.isProposing() ? "the folder that did so" : group.directory().path(),
-        next);
+        next,
+        group.isProposing() ? " with --propose" : "");
     return true;
   }
 }

@@ -8,6 +8,16 @@ import dev.lockstep.protocol.message.Endorsement;
 public interface Verifier {
   boolean replica(int replica, byte[] statement, Bytes signature);
 
+  /**
+   * For a verdict that is replicated state, which must not depend on the keys that the host has
+   * learned so far (trace F115).
+   *
+   * @param keyInView what a view says of the replica's key; empty for a founder
+   */
+  default boolean member(int replica, Bytes keyInView, byte[] statement, Bytes signature) {
+    return replica(replica, statement, signature);
+  }
+
   boolean client(ClientId client, byte[] statement, Bytes signature);
 
   /** Of somebody who is known by a key alone: a manager of the group. */

@@ -66,7 +66,13 @@ public final class ClientRevokeCommand implements Callable<Integer> {
     ClusterDirectory directory = folder.open();
     PrintWriter out = spec.commandLine().getOut();
     if (Organisations.areIn(directory.view())) {
-      out.printf("Client %s of %s is revoked at all replicas.%n", client, revokeInGroup(directory));
+      String organisation = revokeInGroup(directory);
+      out.printf(
+          Files.isDirectory(Clients.folder(directory, client))
+              ? "Client %s of %s is revoked at all replicas.%n"
+              : "If %2$s has certified %1$s, that client is revoked. The group has no list of clients, so it cannot tell; check the identity.%n",
+          client,
+          organisation);
     } else {
       out.printf(
           "Client %s is revoked in %s: copy this file to the machines of all replicas.%n",

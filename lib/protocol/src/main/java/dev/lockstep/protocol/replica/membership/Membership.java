@@ -217,9 +217,7 @@ public final class Membership implements SystemOperation, DeliveryListener, View
             base.leader(header.proposedInRegency()),
             timeMicros,
             report ->
-                !genesis.byzantine()
-                    || verifier.replica(
-                        report.replica(), report.statement(cluster), report.signature()),
+                hasSigned(base, report.replica(), report.statement(cluster), report.signature()),
             tuningRule);
     if (refusal != null) {
       return refused(refusal, base);
@@ -304,10 +302,13 @@ public final class Membership implements SystemOperation, DeliveryListener, View
     byte[] statement = Statements.ready(genesis.domains().at(instance), replica, base.id());
     return asked.ready().stream()
         .anyMatch(
-            each ->
-                each.by() == replica
-                    && (!genesis.byzantine()
-                        || verifier.replica(replica, statement, each.signature())));
+            each -> each.by() == replica && hasSigned(base, replica, statement, each.signature()));
+  }
+
+  private boolean hasSigned(View base, int replica, byte[] statement, Bytes signature) {
+    View.Member signer = base.anyOrNull(replica);
+    return !genesis.byzantine()
+        || (signer != null && verifier.member(replica, signer.key(), statement, signature));
   }
 
   // -------- events of life
