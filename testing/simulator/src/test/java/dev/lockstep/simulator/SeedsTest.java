@@ -56,6 +56,14 @@ class SeedsTest {
     assertThat(run(1, 6, Restrictions.smallRuns().withAccess()).failures()).isEmpty();
   }
 
+  /** Trace F116. */
+  @Test
+  void soIsOneThatReplaysAnOpenAfterACorrectionOfTheTime() {
+    Summary summary = run(7_300_026, 7_300_026, Restrictions.smallRuns().withAccess());
+    assertThat(summary.runs()).isEqualTo(1);
+    assertThat(summary.failures()).isEmpty();
+  }
+
   /** The fresh seeds of the slow suites take each option alone. */
   @Test
   @Tag("slow")

@@ -10,6 +10,7 @@ import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.protocol.port.Delivery;
+import dev.lockstep.protocol.state.SessionId;
 import dev.lockstep.simulator.Observer;
 import dev.lockstep.simulator.Sighting;
 import dev.lockstep.simulator.Sighting.Delivered;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * I15: what each correct replica tells clients about requests in sessions is true, whether or not a
@@ -30,13 +32,16 @@ import java.util.Set;
  *   <li>EXECUTED comes with the answer of the reference service, and with the instance;
  *   <li>CONFLICT means that another request was executed in its place, FORGOTTEN that some was;
  *   <li>what is EXPIRED is never executed from there on (RULES 9);
- *   <li>an OPEN of a correct client has one session, whoever is asked.
+ *   <li>an OPEN of a correct client has one session, whoever is asked, until the time is set back.
  * </ul>
  */
 public final class ReplyChecker implements Observer {
   private record Place(long session, long sequence) {}
 
   private record Executed(Digest request, long instance, Digest result) {}
+
+  /** An OPEN's deadline is in the group's time, so it can hold again after a correction (F116). */
+  private record Opening(Digest request, int corrections) {}
 
   private final KeyedModel service = new KeyedModel();
   private final Map<Place, Executed> executed = new HashMap<>();
@@ -54,7 +59,12 @@ public final class ReplyChecker implements Observer {
   private final Set<Digest> opens = new HashSet<>();
 
   /** The session of each OPEN. */
-  private final Map<Digest, Long> opened = new HashMap<>();
+  private final Map<Opening, Long> opened = new HashMap<>();
+
+  /** The instances that set the time back. */
+  private final TreeSet<Long> corrections = new TreeSet<>();
+
+  private long timeMicros;
 
   /** Of the common log. */
   private long length;
@@ -87,6 +97,10 @@ public final class ReplyChecker implements Observer {
       return;
     }
     length++;
+    if (delivery.timestampMicros() < timeMicros) {
+      corrections.add(length);
+    }
+    timeMicros = delivery.timestampMicros();
     for (Delivery.Command command : delivery.commands()) {
       Request request = command.request();
       if (request.kind() != Request.Kind.ORDERED) {
@@ -167,7 +181,8 @@ public final class ReplyChecker implements Observer {
     if (result == null) {
       return;
     }
-    Long before = opened.putIfAbsent(reply.requestDigest(), result.session());
+    int earlier = corrections.headSet(SessionId.instance(result.session()), true).size();
+    Long before = opened.putIfAbsent(new Opening(reply.requestDigest(), earlier), result.session());
     if (before != null && before != result.session()) {
       throw lie(replica, reply, "it opened session " + before + ", not " + result.session());
     }
