@@ -160,10 +160,12 @@ public sealed class Ledger
     };
   }
 
-  /** An ordered call takes room, also if the service asks no right for it. */
+  /** An ordered call takes room, also if it needs no right, unless the service turns it away. */
   private List<Need> serviceNeeds(byte[] command, CallKind kind) {
     List<Need> needs = AccessControlled.of(service, command, kind);
-    return kind == CallKind.ORDERED && needs.isEmpty() ? FOR_ROOM : needs;
+    return kind == CallKind.ORDERED && needs.isEmpty() && !(service instanceof Admission)
+        ? FOR_ROOM
+        : needs;
   }
 
   @Override
