@@ -41,7 +41,7 @@ class OrganisationsTest extends GroupTest {
   }
 
   @Test
-  void aSingleOwnerGivesAndTakesRights() {
+  void aSingleOwnerGivesAndTakesRights() throws IOException {
     startOne("");
     group.ok("kv put @g shop/a 1");
     group.ok("client-cert @g alice");
@@ -63,8 +63,9 @@ class OrganisationsTest extends GroupTest {
     assertThat(group.ok("view @g history"))
         .contains("approved by manager-key", "- rule for client");
 
-    group.ok("client-revoke @g alice");
-    group.refused("kv get @g/client-alice shop/a --timeout 2");
+    group.delete("g/client-alice/key.pem");
+    assertThat(group.ok("client-revoke @g alice")).contains("alice of lockstep is revoked at all");
+    assertThat(group.ok("client-revoke @g c12-34")).contains("could certify the key again");
     assertThat(group.refused("client-cert @g alice --renew")).contains("revoked");
   }
 
@@ -181,6 +182,15 @@ class OrganisationsTest extends GroupTest {
     group.ok("kv put @g a 1");
     group.ok("client-cert @auditor ann --role reader");
     group.ok("kv get @auditor/client-ann a");
+
+    // The auditors certify a key that its own organisation has revoked.
+    group.ok("client-cert @g sam --role reader");
+    group.copy("g/client-sam", "auditor/client-sam");
+    group.ok("client-cert @auditor sam --renew");
+    group.ok("kv get @auditor/client-sam a");
+    group.ok("client-revoke @g sam");
+    assertThat(group.refused("kv get @auditor/client-sam a --timeout 2")).contains("revoked");
+
     group.ok("organisation @g auditor --remove");
     group.refused("kv get @auditor/client-ann a --timeout 2");
     assertThat(group.refused("organisation @g lockstep --remove")).contains("runs replicas");

@@ -18,9 +18,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record GroupGovernance(ServiceProxy proxy) {
-  /** From the next batch on, the client can do nothing as one of this organisation. */
-  public void revoke(ClientId client) {
-    send(new GovernanceCommand.Revoke(client));
+  /** It holds from the next batch on. See {@link GovernanceCommand.Revoke}. */
+  public void revoke(ClientId client, Bytes request) {
+    send(new GovernanceCommand.Revoke(client, request));
   }
 
   /** Opens a proposal, or returns the same one if that is open. */

@@ -60,7 +60,7 @@ public final class AccessPolicy {
    * What a client may do.
    *
    * @param claims what its authority has provably said; null if it presented nothing
-   * @param revokedByOwners takes the result of {@link ClientId#within}
+   * @param revokedByOwners takes a client, or the result of {@link ClientId#within}
    */
   public Grants grants(
       ClientId client, @Nullable Endorsement claims, Predicate<ClientId> revokedByOwners) {

@@ -1,7 +1,9 @@
 package dev.lockstep.config;
 
 import dev.lockstep.crypto.ClientAuthority;
+import dev.lockstep.crypto.ClientRequest;
 import dev.lockstep.crypto.Pem;
+import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.view.Organisation;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class Authorities {
   private static final String CERTIFICATE = "certificate.pem";
+  private static final String REQUESTS = "requests";
 
   /**
    * An authority that can certify clients of the group.
@@ -38,6 +41,14 @@ public final class Authorities {
                 + "; make a new authority with 'lockstep client-authority'");
       }
       return ClientAuthority.load(folder);
+    }
+
+    /** Keeps a client's request for its revocation. An earlier one for the same key stays. */
+    void keep(ClientId client, ClientRequest request) throws IOException {
+      Files.createDirectories(folder.resolve(REQUESTS));
+      if (!Files.exists(requestFile(folder, client))) {
+        request.write(requestFile(folder, client));
+      }
     }
 
     /** Whether a client of it can hold the role. */
@@ -104,5 +115,20 @@ public final class Authorities {
       throw new ConfigException(own + " is not a client authority of " + directory.clusterFile());
     }
     return new Found(own, certificate, null);
+  }
+
+  /** The request with which one of them has enrolled this client. */
+  static Optional<ClientRequest> requestOf(ClusterDirectory directory, ClientId client)
+      throws IOException {
+    for (Path folder : folders(directory.path())) {
+      if (Files.exists(requestFile(folder, client))) {
+        return Optional.of(ClientRequest.read(requestFile(folder, client)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Path requestFile(Path folder, ClientId client) {
+    return folder.resolve(REQUESTS).resolve(client + ".pem");
   }
 }

@@ -5,6 +5,7 @@ import dev.lockstep.crypto.ClientCertificate;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ClientRequest;
 import dev.lockstep.crypto.ClusterTrust;
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Endorsement;
 import dev.lockstep.protocol.view.Access;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,25 +72,45 @@ public final class Clients {
     Path folder = directory.newClient(order.name);
     Duration life = Objects.requireNonNullElse(order.life, ClientAuthority.LONG);
     List<String> roles = Objects.requireNonNullElse(order.roles, List.of());
-    if (request == null) {
-      ClientCredentials made =
-          cluster.isOpen()
-              ? ClientCredentials.selfSigned(order.name)
-              : authority(directory, order, roles)
-                  .issue(cluster.clusterDigest(), order.name, life, roles);
+    if (cluster.isOpen()) {
+      ClientCredentials made = ClientCredentials.selfSigned(order.name);
       directory.writeClient(folder, made);
       return made.certified();
     }
-    PublicKey key = ClientRequest.read(request);
+    Authorities.Found found = authority(directory, order, roles);
+    if (request == null) {
+      ClientCredentials made = found.load().issue(cluster.clusterDigest(), order.name, life, roles);
+      found.keep(made.id(), ClientRequest.of(made));
+      directory.writeClient(folder, made);
+      return made.certified();
+    }
+    ClientRequest asked = ClientRequest.read(request);
     ClientCertificate certified =
-        authority(directory, order, roles)
-            .certify(cluster.clusterDigest(), order.name, key, life, roles);
+        found.load().certify(cluster.clusterDigest(), order.name, asked.key(), life, roles);
+    found.keep(certified.id(), asked);
     certified.write(Folders.createPrivate(folder));
     ClusterDirectory.writeSettings(folder);
     return certified;
   }
 
-  private static ClientAuthority authority(
+  /**
+   * The {@link ClientRequest#proof} for a client, from its authority's folder or from its own key.
+   * Empty if neither is here.
+   *
+   * @param client its name or its identity
+   */
+  public static Bytes proofOfRequest(ClusterDirectory directory, String client) throws IOException {
+    Optional<ClientRequest> kept = Authorities.requestOf(directory, directory.clientId(client));
+    Path folder = folder(directory, client);
+    if (kept.isPresent()) {
+      return kept.get().proof();
+    }
+    return Files.exists(folder.resolve(ClientCredentials.KEY))
+        ? ClientRequest.of(ClientCredentials.load(folder)).proof()
+        : Bytes.EMPTY;
+  }
+
+  private static Authorities.Found authority(
       ClusterDirectory directory, Order order, List<String> roles) throws IOException {
     Authorities.Found found = Authorities.find(directory, order.organisation);
     try {
@@ -117,7 +137,7 @@ public final class Clients {
                             .roles())));
       }
     }
-    return found.load();
+    return found;
   }
 
   /** A client with the role {@code owner}, and the highest built-in role that it may have. */
@@ -168,6 +188,7 @@ public final class Clients {
     List<String> roles = Objects.requireNonNullElseGet(order.roles, old::roles);
     ClientCertificate renewed =
         authority(directory, order, roles)
+            .load()
             .certify(
                 directory.cluster().clusterDigest(),
                 name,

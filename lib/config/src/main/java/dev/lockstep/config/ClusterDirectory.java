@@ -399,11 +399,18 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
     return file;
   }
 
-  /** Notes that an organisation has revoked its client, so that a restore here keeps that. */
-  public void noteRevoked(ClientId client, String organisation) throws IOException {
+  /**
+   * Notes that an organisation has revoked its client, so that a restore here keeps that.
+   *
+   * @param isForAll whether that binds the other organisations too
+   */
+  public void noteRevoked(ClientId client, String organisation, boolean isForAll)
+      throws IOException {
     RevokedClients.add(
         path.resolve(RevokedClients.FILE),
-        Map.of(client.within(organisation), RevokedClients.remark(client, organisation)));
+        Map.of(
+            isForAll ? client : client.within(organisation),
+            RevokedClients.remark(client, organisation)));
   }
 
   /**

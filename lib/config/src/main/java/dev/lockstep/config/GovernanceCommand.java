@@ -1,5 +1,6 @@
 package dev.lockstep.config;
 
+import dev.lockstep.crypto.ClientRequest;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
@@ -15,11 +16,16 @@ public sealed interface GovernanceCommand {
   /** Its kind in one byte, and its fields. */
   byte[] encode();
 
-  /** Revokes a client of the caller's organisation. */
-  record Revoke(ClientId client) implements GovernanceCommand {
+  /**
+   * Revokes a client of the caller's organisation.
+   *
+   * @param request {@link ClientRequest#proof}, with which no other organisation can certify the
+   *     key again; or empty
+   */
+  record Revoke(ClientId client, Bytes request) implements GovernanceCommand {
     @Override
     public byte[] encode() {
-      return new Encoder().u8(0).i64(client.high()).i64(client.low()).toByteArray();
+      return new Encoder().u8(0).i64(client.high()).i64(client.low()).bytes(request).toByteArray();
     }
   }
 
@@ -60,7 +66,10 @@ public sealed interface GovernanceCommand {
     Decoder in = new Decoder(bytes, CodecLimits.DEFAULTS);
     GovernanceCommand command =
         switch (in.u8()) {
-          case 0 -> new Revoke(new ClientId(in.i64(), in.i64()));
+          case 0 ->
+              new Revoke(
+                  new ClientId(in.i64(), in.i64()),
+                  in.bytes(ClientRequest.PROOF_BYTES, "a request"));
           case 1 -> new Propose(in.flag(), in.bytes(GroupProposal.BODY_BYTES, "a proposal"));
           case 2 ->
               new Approve(

@@ -20,7 +20,8 @@ import javax.crypto.spec.SecretKeySpec;
  * @param certified what others are shown
  */
 public record ClientCredentials(PrivateKey key, ClientCertificate certified) {
-  private static final String KEY = "key.pem";
+  /** The file with the private key. */
+  public static final String KEY = "key.pem";
 
   /** A new identity for a cluster that is open to everybody. */
   public static ClientCredentials selfSigned(String name) {

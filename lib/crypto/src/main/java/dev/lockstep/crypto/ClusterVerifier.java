@@ -104,6 +104,11 @@ public final class ClusterVerifier implements Verifier {
             .verify(statement.get(), Arrays.copyOfRange(proof, keyBytes, proof.length));
   }
 
+  @Override
+  public boolean requested(ClientId client, Bytes proof) {
+    return ClientRequest.proves(proof.array(), client, provider);
+  }
+
   /** The key that was given for this id is not that of the replica which joined under it. */
   public void remove(int replica) {
     replicas.remove(replica);

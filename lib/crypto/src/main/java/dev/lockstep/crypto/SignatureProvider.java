@@ -31,7 +31,7 @@ public final class SignatureProvider {
 
   private static final String ED25519 = "Ed25519";
   private static final String ECDSA_P256 = "SHA256withECDSAinP1363Format";
-  private static final BigInteger P256_ORDER =
+  static final BigInteger P256_ORDER =
       new BigInteger("ffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551", 16);
 
   private final Provider provider;

@@ -37,7 +37,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** Makes and checks the three kinds of certificates in use. */
 final class X509Issuer {
-  private static final String SIGNATURE = "SHA256withECDSA";
+  static final String SIGNATURE = "SHA256withECDSA";
   private static final int SERIAL_BITS = 127;
 
   /** Clocks of other machines may be behind. */

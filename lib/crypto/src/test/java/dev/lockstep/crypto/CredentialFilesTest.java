@@ -132,7 +132,7 @@ class CredentialFilesTest {
   @Test
   void aRequestShowsWhoHoldsTheKey() throws Exception {
     KeyPair keys = KeyPairs.p256();
-    assertThat(ClientRequest.read(request(keys, keys))).isEqualTo(keys.getPublic());
+    assertThat(ClientRequest.read(request(keys, keys)).key()).isEqualTo(keys.getPublic());
     Path stolen = request(keys, KeyPairs.p256());
     assertThatThrownBy(() -> ClientRequest.read(stolen))
         .isInstanceOf(IOException.class)

@@ -19,6 +19,7 @@ import java.util.List;
  */
 public final class SimCrypto implements Verifier {
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
+  private static final byte[] REQUEST = {0x30};
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -83,6 +84,16 @@ public final class SimCrypto implements Verifier {
   @Override
   public boolean endorses(Bytes authorityKey, ClientId client, Endorsement endorsement) {
     return key(authorityKey, endorsement.statement(Digest.ZERO, client), endorsement.proof());
+  }
+
+  /** What a client gives to its own organisation. */
+  public Bytes request(ClientId client) {
+    return sign(clientKey(client), REQUEST);
+  }
+
+  @Override
+  public boolean requested(ClientId client, Bytes proof) {
+    return client(client, REQUEST, proof);
   }
 
   private long secretOf(Bytes publicKey) {

@@ -223,11 +223,11 @@ class AccessPolicyTest {
       ServiceProxy writer = cluster.enrol("alice", "writer");
       ServiceProxy bystander = cluster.enrol("bob", "writer");
       writer.invokeOrdered(ANY);
-      assertThatThrownBy(() -> new GroupGovernance(bystander).revoke(id(writer)))
+      assertThatThrownBy(() -> new GroupGovernance(bystander).revoke(id(writer), Bytes.EMPTY))
           .hasMessageContaining("lacks the role owner");
       cluster.wipe(3);
 
-      new GroupGovernance(cluster.enrol("boss", "owner")).revoke(id(writer));
+      new GroupGovernance(cluster.enrol("boss", "owner")).revoke(id(writer), Bytes.EMPTY);
 
       assertThatThrownBy(() -> writer.withTimeout(Duration.ofSeconds(5)).invokeOrdered(ANY))
           .isInstanceOf(InvocationException.class);

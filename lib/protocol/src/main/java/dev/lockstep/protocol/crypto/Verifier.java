@@ -27,4 +27,9 @@ public interface Verifier {
   default boolean endorses(Bytes authorityKey, ClientId client, Endorsement endorsement) {
     return false;
   }
+
+  /** Whether the bytes prove that this client has signed a request for its certificate. */
+  default boolean requested(ClientId client, Bytes proof) {
+    return false;
+  }
 }

@@ -67,7 +67,7 @@ final class Governance {
 
   Answer execute(GovernanceCommand command) {
     if (command instanceof GovernanceCommand.Revoke revoke) {
-      return revoke(revoke.client());
+      return revoke(revoke.client(), revoke.request());
     } else if (command instanceof GovernanceCommand.Propose propose) {
       return propose(propose.isCommand(), propose.body());
     } else if (command instanceof GovernanceCommand.Approve approve) {
@@ -96,16 +96,19 @@ final class Governance {
     return proposals.stream().filter(each -> each.number() == number && !isRecord(each)).findAny();
   }
 
-  private Answer revoke(ClientId client) {
+  private Answer revoke(ClientId client, Bytes request) {
+    Revocations.Entry entry = new Revocations.Entry(organisation, client, request.length() > 0);
     if (organisation.isEmpty()) {
       return refused("this group has no organisations");
-    } else if (revocations.contains(client.within(organisation))) {
+    } else if (entry.isForAll() && !verifier.requested(client, request)) {
+      return refused("that client has not signed the request");
+    } else if (revocations.contains(entry.id())) {
       return done();
     } else if (revocations.countOf(organisation) >= Revocations.MOST) {
       return refused(
           organisation + " has revoked " + Revocations.MOST + " clients; replace its authority");
     }
-    revocations = revocations.with(organisation, client);
+    revocations = revocations.with(entry);
     return done();
   }
 

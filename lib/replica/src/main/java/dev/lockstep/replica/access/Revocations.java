@@ -18,18 +18,23 @@ public final class Revocations {
   /** The most of one organisation. */
   static final int MOST = 10_000;
 
-  private record Entry(String organisation, ClientId client) {}
+  /** One that is for all also voids the certificates of other organisations for that key. */
+  record Entry(String organisation, ClientId client, boolean isForAll) {
+    ClientId id() {
+      return isForAll ? client : client.within(organisation);
+    }
+  }
 
-  /** By {@link ClientId#within}, the oldest first. */
+  /** By {@link Entry#id}, the oldest first. */
   private final Map<ClientId, Entry> entries;
 
   private Revocations(Map<ClientId, Entry> entries) {
     this.entries = entries;
   }
 
-  /** Takes the result of {@link ClientId#within}. */
-  public boolean contains(ClientId within) {
-    return entries.containsKey(within);
+  /** Takes a client, or the result of {@link ClientId#within}. */
+  public boolean contains(ClientId id) {
+    return entries.containsKey(id);
   }
 
   /** All that {@link #contains} knows, each with what it stands for. */
@@ -44,28 +49,32 @@ public final class Revocations {
     return entries.values().stream().filter(each -> each.organisation.equals(organisation)).count();
   }
 
-  Revocations with(String organisation, ClientId client) {
+  Revocations with(Entry entry) {
     Map<ClientId, Entry> more = new LinkedHashMap<>(entries);
-    more.put(client.within(organisation), new Entry(organisation, client));
+    more.put(entry.id(), entry);
     return new Revocations(more);
   }
 
   void encodeTo(Encoder out) {
     out.i32(entries.size());
     for (Entry each : entries.values()) {
-      out.text(each.organisation).i64(each.client.high()).i64(each.client.low());
+      out.text(each.organisation)
+          .i64(each.client.high())
+          .i64(each.client.low())
+          .flag(each.isForAll);
     }
   }
 
   static Revocations decode(Decoder in) throws DecodeException {
     Map<ClientId, Entry> all = new LinkedHashMap<>();
     for (Entry each : in.list(in.remaining(), Long.BYTES, "revocations", Revocations::entry)) {
-      all.put(each.client.within(each.organisation), each);
+      all.put(each.id(), each);
     }
     return new Revocations(all);
   }
 
   private static Entry entry(Decoder in) throws DecodeException {
-    return new Entry(in.text(Names.BYTES, "an organisation"), new ClientId(in.i64(), in.i64()));
+    return new Entry(
+        in.text(Names.BYTES, "an organisation"), new ClientId(in.i64(), in.i64()), in.flag());
   }
 }

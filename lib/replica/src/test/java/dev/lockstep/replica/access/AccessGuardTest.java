@@ -12,17 +12,22 @@ import dev.lockstep.config.Grants;
 import dev.lockstep.config.GroupProposal;
 import dev.lockstep.config.ManagerApprovals;
 import dev.lockstep.crypto.ClientAuthority;
+import dev.lockstep.crypto.ClientCertificate;
 import dev.lockstep.crypto.ClientCredentials;
+import dev.lockstep.crypto.ClientRequest;
 import dev.lockstep.crypto.ManagerKey;
+import dev.lockstep.crypto.SignatureProvider;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Endorsement;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.view.Access;
 import dev.lockstep.protocol.view.AccessRule;
 import dev.lockstep.protocol.view.View;
+import java.security.Signature;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -106,11 +111,55 @@ class AccessGuardTest {
   void anOrganisationRevokesOnlyItsOwnClients() throws DecodeException {
     Client alice = enrol(ACME, "writer");
 
-    govern(enrol(LIAR, "owner"), new GovernanceCommand.Revoke(alice.id));
+    govern(enrol(LIAR, "owner"), new GovernanceCommand.Revoke(alice.id, Bytes.EMPTY));
     assertThat(write(alice)).isNull();
 
-    govern(enrol(ACME, "owner"), new GovernanceCommand.Revoke(alice.id));
+    govern(enrol(ACME, "owner"), new GovernanceCommand.Revoke(alice.id, Bytes.EMPTY));
     assertThat(write(alice)).isEqualTo(Grants.REVOKED);
+  }
+
+  @Test
+  void anotherOrganisationCannotCertifyARevokedKeyAgain() throws Exception {
+    ClientCredentials alice = ACME.issue(CLUSTER.clusterDigest(), "alice");
+    ClientCertificate again =
+        LIAR.certify(
+            CLUSTER.clusterDigest(),
+            "thief",
+            alice.certificate().getPublicKey(),
+            Duration.ofDays(1));
+    Client thief = new Client(alice.id(), again.presented(CLUSTER.trust()));
+    String subject = AccessRule.client(thief.id.high(), thief.id.low());
+    view = view.withAccess(CLUSTER.access().and(List.of(AccessRule.of(subject, "write"))));
+    assertThat(write(thief)).isNull();
+
+    govern(
+        enrol(ACME, "owner"),
+        new GovernanceCommand.Revoke(alice.id(), ClientRequest.of(alice).proof()));
+    byte[] hostPart = guard.fix(instance, () -> new byte[0]).get();
+    assertThat(write(thief)).isEqualTo(Grants.REVOKED);
+    guard = fresh();
+    guard.restore(hostPart);
+    assertThat(write(thief)).isEqualTo(Grants.REVOKED);
+  }
+
+  @Test
+  void nothingElseThatAClientHasSignedPassesForItsRequest() throws Exception {
+    ClientCredentials alice = ACME.issue(CLUSTER.clusterDigest(), "alice");
+    byte[] own = ClientRequest.of(LIAR.issue(CLUSTER.clusterDigest(), "own")).proof().array();
+    byte[] point = alice.publicKey().point().array();
+    byte[] relabelled = own.clone();
+    System.arraycopy(point, 0, relabelled, 0, point.length);
+    byte[] call = new Encoder().label("LOCKSTEP-REQUEST").raw(new byte[100]).toByteArray();
+    Signature signer = SignatureProvider.best().p256Signer(alice.key());
+    signer.update(call);
+    byte[] overheard = new Encoder().raw(point).raw(signer.sign()).raw(call).toByteArray();
+
+    for (byte[] forged : List.of(own, relabelled, overheard, point, new byte[1], new byte[200])) {
+      GovernanceCommand revoke = new GovernanceCommand.Revoke(alice.id(), new Bytes(forged));
+      assertThat(govern(enrol(LIAR, "owner"), revoke).refusal()).contains("has not signed");
+    }
+    assertThat(write(new Client(alice.id(), alice.certified().presented(CLUSTER.trust()))))
+        .isNull();
   }
 
   @Test
@@ -130,7 +179,7 @@ class AccessGuardTest {
 
     view = view.withAccess(CLUSTER.access().and(List.of(AccessRule.of("everybody", "write"))));
     assertThat(write(new Client(bob.id, Bytes.EMPTY))).isNull();
-    govern(enrol(ACME, "owner"), new GovernanceCommand.Revoke(bob.id));
+    govern(enrol(ACME, "owner"), new GovernanceCommand.Revoke(bob.id, Bytes.EMPTY));
     assertThat(write(new Client(bob.id, Bytes.EMPTY))).isEqualTo(Grants.REVOKED);
   }
 
@@ -156,12 +205,12 @@ class AccessGuardTest {
     Client alice = enrol(ACME, "writer");
     Client owner = enrol(ACME, "owner");
     byte[] rest = {1, 2};
-    govern(owner, new GovernanceCommand.Revoke(alice.id));
+    govern(owner, new GovernanceCommand.Revoke(alice.id, Bytes.EMPTY));
     assertThat(guard.fix(instance - 1, () -> rest).get()).isEqualTo(rest);
     guard.rollBack(instance);
     assertThat(write(alice)).isNull();
 
-    govern(owner, new GovernanceCommand.Revoke(alice.id));
+    govern(owner, new GovernanceCommand.Revoke(alice.id, Bytes.EMPTY));
     guard.deliver(instance, false);
     assertThat(guard.revocations().describe()).as("of an unverified state").isEmpty();
     byte[] hostPart = guard.fix(instance, () -> rest).get();

@@ -60,6 +60,9 @@ final class AccessModel {
   /** With the instance that has made each. */
   private final Map<Revocation, Long> revocations = new HashMap<>();
 
+  /** Those that came with the client's request, likewise. */
+  private final Map<ClientId, Long> ended = new HashMap<>();
+
   AccessModel(CheckContext context) {
     this.context = context;
     proposals = new ProposalModel(context.cluster());
@@ -95,7 +98,9 @@ final class AccessModel {
 
   private Standing standing(View view, long after, long time, ClientId client, Bytes presented) {
     List<Organisation> all = view.access().orElseThrow().organisations();
-    boolean isBanned = view.revokedIdentities().contains(client.bytes());
+    boolean isBanned =
+        view.revokedIdentities().contains(client.bytes())
+            || ended.getOrDefault(client, Long.MAX_VALUE) <= after;
     if (presented.length() == 0) {
       return isBanned || all.stream().anyMatch(each -> hasRevoked(each, client, after))
           ? Standing.refused(REVOKED)
@@ -168,6 +173,12 @@ final class AccessModel {
         command instanceof GovernanceCommand.Show || command instanceof GovernanceCommand.Approve;
     if (!isForAll && !caller.hasRole(Organisation.OWNER)) {
       return forbidden("lacks " + Need.role(Organisation.OWNER));
+    } else if (command instanceof GovernanceCommand.Revoke revoke
+        && revoke.request().length() > 0) {
+      if (!context.verifier().requested(revoke.client(), revoke.request())) {
+        return new Bytes(new Answer("that client has not signed the request", List.of()).encode());
+      }
+      ended.putIfAbsent(revoke.client(), delivery.instance());
     } else if (command instanceof GovernanceCommand.Revoke revoke) {
       revocations.putIfAbsent(
           new Revocation(caller.organisation(), revoke.client()), delivery.instance());

@@ -55,13 +55,10 @@ final class AccessMutants {
                     access -> access.with(access.organisation(Consortium.ROGUE).orElse(ROGUE))))
             .huntedIn(ACCESS),
         Mutants.breaks("unchecked-endorsement", "an endorsement's signature is not checked")
-            .at(
-                new Flaw() {
-                  @Override
-                  public Verifier verifier(Verifier real) {
-                    return new Credulous(real);
-                  }
-                })
+            .at(believing(true))
+            .huntedIn(ACCESS),
+        Mutants.breaks("unchecked-request", "a revocation binds all without the client's request")
+            .at(believing(false))
             .huntedIn(ACCESS),
         Mutants.breaks("foreign-revocation", "a revocation binds another organisation's client")
             .at(
@@ -99,6 +96,15 @@ final class AccessMutants {
                   }
                 })
             .huntedIn(ACCESS.withFault(Fault.CRASH.label())));
+  }
+
+  private static Flaw believing(boolean endorsements) {
+    return new Flaw() {
+      @Override
+      public Verifier verifier(Verifier real) {
+        return new Credulous(real, endorsements);
+      }
+    };
   }
 
   private static Flaw judgingBy(UnaryOperator<Access> instead) {
@@ -164,6 +170,7 @@ final class AccessMutants {
       in.text(hostPart.length, "an organisation");
       in.i64();
       in.i64();
+      in.flag();
     }
     return out.raw(Arrays.copyOfRange(hostPart, in.position(), hostPart.length)).toByteArray();
   }
@@ -193,7 +200,8 @@ final class AccessMutants {
     return new Bytes(out.toByteArray());
   }
 
-  private record Credulous(Verifier real) implements Verifier {
+  /** Believes all endorsements, or else all requests. */
+  private record Credulous(Verifier real, boolean endorsements) implements Verifier {
     @Override
     public boolean replica(int replica, byte[] statement, Bytes signature) {
       return real.replica(replica, statement, signature);
@@ -211,7 +219,12 @@ final class AccessMutants {
 
     @Override
     public boolean endorses(Bytes authorityKey, ClientId client, Endorsement endorsement) {
-      return true;
+      return endorsements || real.endorses(authorityKey, client, endorsement);
+    }
+
+    @Override
+    public boolean requested(ClientId client, Bytes proof) {
+      return !endorsements || real.requested(client, proof);
     }
   }
 }

@@ -118,6 +118,9 @@ final class OrganisationWork {
       return lie(id);
     } else if (member.isOwner() || chance(70)) {
       return member.certificate.encode();
+    } else if (chance(30)) {
+      // The liar certifies a key that it has stolen.
+      return signed(ROGUE, id, Consortium.claims(ROGUE, Long.MAX_VALUE, List.of(CLERK)));
     }
     // A revoked or expired client might try either.
     Endorsement renewed =
@@ -159,7 +162,10 @@ final class OrganisationWork {
     boolean lies = member.organisation.equals(ROGUE);
     int number = 1 + random.nextInt(GroupProposal.MOST_OPEN);
     if (chance(lies ? 50 : 35)) {
-      return new GovernanceCommand.Revoke(victim(member)).encode();
+      ClientId victim = victim(member);
+      // The liar has no request of the others' clients, and tries its own.
+      Bytes request = world.crypto().request(lies ? member.client.id() : victim);
+      return new GovernanceCommand.Revoke(victim, chance(50) ? request : Bytes.EMPTY).encode();
     } else if (lies && chance(25)) {
       Bytes forged = Consortium.keyOf(ROGUE);
       return chance(50)

@@ -56,7 +56,7 @@ class AccessCheckerTest {
   }
 
   private void revokeAliceAs(String organisation) {
-    byte[] revoke = new GovernanceCommand.Revoke(ALICE).encode();
+    byte[] revoke = new GovernanceCommand.Revoke(ALICE, Bytes.EMPTY).encode();
     deliver(
         MALLORY,
         organisation,

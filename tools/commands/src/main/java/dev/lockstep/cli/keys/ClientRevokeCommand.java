@@ -10,6 +10,7 @@ import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Organisations;
 import dev.lockstep.crypto.ClientCertificate;
 import dev.lockstep.launch.OwnerConnection;
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.view.Organisation;
 import java.io.IOException;
@@ -66,11 +67,12 @@ public final class ClientRevokeCommand implements Callable<Integer> {
     ClusterDirectory directory = folder.open();
     PrintWriter out = spec.commandLine().getOut();
     if (Organisations.areIn(directory.view())) {
-      String organisation = revokeInGroup(directory);
+      Bytes request = Clients.proofOfRequest(directory, client);
+      String organisation = revokeInGroup(directory, request);
       out.printf(
-          Files.isDirectory(Clients.folder(directory, client))
+          request.length() > 0
               ? "Client %s of %s is revoked at all replicas.%n"
-              : "If %2$s has certified %1$s, that client is revoked. The group has no list of clients, so it cannot tell; check the identity.%n",
+              : "If %2$s has certified %1$s, that certificate is revoked at all replicas. Neither its signing request nor its key is here, so another organisation could certify the key again; the managers prevent that with 'lockstep view revoke'.%n",
           client,
           organisation);
     } else {
@@ -83,7 +85,7 @@ public final class ClientRevokeCommand implements Callable<Integer> {
   }
 
   /** Returns the name of the organisation. */
-  private String revokeInGroup(ClusterDirectory directory)
+  private String revokeInGroup(ClusterDirectory directory, Bytes request)
       throws IOException, InterruptedException {
     ClientId id = directory.clientId(client);
     ClientDirectory owner = Clients.asOwner(directory);
@@ -108,9 +110,9 @@ public final class ClientRevokeCommand implements Callable<Integer> {
               + "; its own organisation revokes it, or the managers do with 'lockstep view revoke'");
     }
     try (OwnerConnection group = new OwnerConnection(owner, timeout)) {
-      group.governance().revoke(id);
+      group.governance().revoke(id, request);
     }
-    directory.noteRevoked(id, organisation);
+    directory.noteRevoked(id, organisation, request.length() > 0);
     return organisation;
   }
 }
