@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -406,8 +407,16 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
 
   /** Another proxy, whose client has this name and these roles. Closed with the cluster. */
   public ServiceProxy enrol(String name, String... roles) {
+    return enrol(authority(), name, ClientAuthority.LONG, roles);
+  }
+
+  ClientAuthority authority() {
+    return keys.authority();
+  }
+
+  ServiceProxy enrol(ClientAuthority authority, String name, Duration life, String... roles) {
     ClientCredentials credentials =
-        keys.authority().issue(config.clusterDigest(), name, ClientAuthority.LONG, List.of(roles));
+        authority.issue(config.clusterDigest(), name, life, List.of(roles));
     ServiceProxy proxy = ServiceProxy.builder(config, credentials).clock(clock).build();
     proxies.add(proxy);
     return proxy;

@@ -17,7 +17,7 @@ class ContractAccessTest {
   @Test
   void eachRoleMayDoOnlyItsOwn() {
     try (LocalCluster<ContractService> cluster =
-        LocalCluster.hosting(1, 0, ContractService::new).start()) {
+        LocalCluster.hosting(1, 0, ContractService::new).managed().start()) {
       ContractClient admin = new ContractClient(cluster.client());
       byte[] module = DirectContracts.module("token");
       String hash = admin.store(module).name();

@@ -68,6 +68,7 @@ class LedgerAccessTest {
 
   private LocalCluster<Ledger> start(Supplier<Tally> service) {
     return LocalCluster.<Ledger>hosting(1, 0, host -> Ledger.around(host, service.get()))
+        .managed()
         .parameter(Ledger.AUDITORS, "all")
         .onDisk(folder.resolve("data"))
         .start();

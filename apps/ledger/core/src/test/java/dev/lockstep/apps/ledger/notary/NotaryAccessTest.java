@@ -51,6 +51,7 @@ class NotaryAccessTest {
   void eachRoleMayDoOnlyItsOwn() {
     try (LocalCluster<Ledger> cluster =
         LocalCluster.<Ledger>hosting(1, 0, host -> Ledger.around(host, new NotaryService(host)))
+            .managed()
             .parameter(NotaryParameters.CLIENTS, "c1-1")
             .start()) {
       LedgerClient ledger = new LedgerClient(cluster.client());
