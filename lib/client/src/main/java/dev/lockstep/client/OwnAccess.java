@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class OwnAccess {
   /** Without a policy there are no grants. */
-  private record Known(int view, @Nullable Grants grants, boolean marksReads) {}
+  private record Known(
+      int view, @Nullable Grants grants, boolean marksReads, boolean needsApprovals) {}
 
   private final ClientId client;
   private final @Nullable Endorsement claims;
@@ -38,7 +39,8 @@ final class OwnAccess {
     return new Known(
         view.id(),
         own.orElse(null),
-        own.filter(grants -> !grants.allows(Need.all(Need.WRITE))).isPresent());
+        own.filter(grants -> !grants.allows(Need.all(Need.WRITE))).isPresent(),
+        view.managers().needed() > 1);
   }
 
   private Known in(View view) {
@@ -104,6 +106,7 @@ final class OwnAccess {
             + client
             + " "
             + (needed.equals("*") ? "all" : needed)
+            + (known.needsApprovals ? " --propose" : "")
             + "' gives it that on all keys, and with --prefix on some"
         : "";
   }

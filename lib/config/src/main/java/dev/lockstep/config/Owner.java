@@ -2,6 +2,7 @@ package dev.lockstep.config;
 
 import dev.lockstep.crypto.ClientAuthority;
 import dev.lockstep.crypto.ClientKey;
+import dev.lockstep.crypto.ClusterTrust;
 import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.crypto.Pem;
 import dev.lockstep.crypto.SigningPublicKey;
@@ -88,12 +89,13 @@ public record Owner(
     authority.write(Folders.createPrivate(folder.resolve(AUTHORITY)));
     Files.writeString(
         publicFile,
-        "    %s: \"%s\"\n    %s: \"%s\"\n    %s: |\n%s"
+        "    %s: \"%s\"\n    %s: \"%s\"\n    # Proposals show it as %s.\n    %s: |\n%s"
             .formatted(
                 MANAGER_KEY,
                 new SigningPublicKey(key.publicKey()),
                 ORGANISATION,
                 organisation,
+                ClusterTrust.identity(authority.certificate()),
                 AUTHORITY,
                 Pem.text(authority.certificate()).indent(6)),
         StandardOpenOption.APPEND);

@@ -117,8 +117,8 @@ public final class ReplicaKeygenCommand implements Callable<Integer> {
     ReleaseMark.addTo(made.getParent(), RulesVersion.NEWEST);
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
-        "Replica %d is in %s/. Give %s to whoever runs 'lockstep init --join', and put the"
-            + " cluster.yaml that comes back into %s/.%n",
+        "Replica %d is in %s/. Give %s to whoever runs 'lockstep init --join' or 'lockstep view', and put the"
+            + " files that come back into %s/.%n",
         id, made.getParent(), made, directory);
     if (!withoutManagerKey) {
       out.printf(
