@@ -58,6 +58,12 @@ class OrganisationsTest extends GroupTest {
     group.refused("kv put @g/client-alice other 2");
     group.ok("grant @g alice none --prefix shop/");
     group.refused("kv put @g/client-alice shop/a 3");
+    assertThat(group.ok("grant @g alice write --except shop/")).contains("write except 'shop/'");
+    group.ok("kv put @g/client-alice other 2");
+    group.refused("kv put @g/client-alice shop/a 3");
+    group.ok("grant @g alice none");
+    assertThat(group.refused("grant @g alice read --prefix {organization}/"))
+        .contains("no valid prefix");
     assertThat(group.refused("grant @g alice none")).contains("no rule");
     assertThat(group.refused("grant @g role:x read --prefix {organisation}")).contains("separator");
     assertThat(group.ok("view @g history"))

@@ -32,8 +32,12 @@ final class AccessSection {
       String subject = each.string("for");
       List<String> rights = each.texts("rights");
       Bytes prefix = each.has("prefix") ? AccessRule.unescaped(each.string("prefix")) : Bytes.EMPTY;
+      List<Bytes> except =
+          each.has("except")
+              ? each.texts("except").stream().map(AccessRule::unescaped).toList()
+              : List.of();
       each.end();
-      rules.add(each.checked(() -> new AccessRule(subject, rights, prefix)));
+      rules.add(each.checked(() -> new AccessRule(subject, rights, prefix, except)));
     }
     access.end();
     return access.checked(() -> new Access(organisations, rules));
@@ -102,6 +106,12 @@ final class AccessSection {
           "    - for: \"%s\"\n      rights: %s\n".formatted(rule.subject(), quoted(rule.rights())));
       if (rule.prefix().length() > 0) {
         out.append("      prefix: '%s'\n".formatted(AccessRule.escaped(rule.prefix().array())));
+      }
+      if (!rule.except().isEmpty()) {
+        out.append("      except:\n");
+        rule.except()
+            .forEach(
+                each -> out.append("        - '%s'\n".formatted(AccessRule.escaped(each.array()))));
       }
     }
     return out.toString();

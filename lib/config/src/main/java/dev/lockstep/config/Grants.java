@@ -9,6 +9,7 @@ import dev.lockstep.protocol.view.Access;
 import dev.lockstep.protocol.view.AccessRule;
 import dev.lockstep.protocol.view.Names;
 import dev.lockstep.protocol.view.Organisation;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -75,8 +75,8 @@ public final class Grants implements Permissions {
     NavigableMap<byte[], Need> union = new TreeMap<>(Arrays::compareUnsigned);
     rules.stream()
         .filter(rule -> rule.gives(right))
-        .flatMap(rule -> Stream.ofNullable(rule.prefixFor(organisation)))
-        .map(prefix -> Need.prefix(right, prefix))
+        .filter(rule -> !organisation.isEmpty() || rule.needsNoOrganisation())
+        .flatMap(rule -> rangesOf(rule, right, organisation).stream())
         .sorted(Comparator.comparing(Need::from, Arrays::compareUnsigned))
         .forEach(
             next -> {
@@ -88,6 +88,30 @@ public final class Grants implements Permissions {
               }
             });
     return union;
+  }
+
+  /** The keys under the rule's prefix, cut at its exceptions. */
+  private static List<Need> rangesOf(AccessRule rule, String right, String organisation) {
+    Need whole = Need.prefix(right, AccessRule.expand(rule.prefix(), organisation));
+    List<Need> gaps =
+        rule.except().stream()
+            .map(each -> Need.prefix(right, AccessRule.expand(each, organisation)))
+            .sorted(Comparator.comparing(Need::from, Arrays::compareUnsigned))
+            .toList();
+    List<Need> ranges = new ArrayList<>();
+    byte[] from = whole.from();
+    for (Need gap : gaps) {
+      if (Arrays.compareUnsigned(from, gap.from()) < 0) {
+        ranges.add(Need.range(right, from, gap.from()));
+      }
+      byte[] end = gap.to();
+      if (end == null || reaches(gap, whole.to())) {
+        return ranges;
+      }
+      from = Arrays.compareUnsigned(from, end) < 0 ? end : from;
+    }
+    ranges.add(Need.range(right, from, whole.to()));
+    return ranges;
   }
 
   /** Whether the range ends at this bound or later. Null stands for no end. */

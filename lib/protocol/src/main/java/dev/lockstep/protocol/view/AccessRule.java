@@ -7,21 +7,24 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Encoder;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Gives rights on the keys under a prefix (RULES 63).
  *
  * @param subject {@link #EVERYBODY}, or what {@link #role} or {@link #client} returns
  * @param prefix may contain {@link #ORGANISATION}
+ * @param except prefixes under which this rule gives nothing, though another one may
  */
 @NullMarked
-public record AccessRule(String subject, List<String> rights, Bytes prefix) {
+public record AccessRule(String subject, List<String> rights, Bytes prefix, List<Bytes> except) {
   /** Every client that can connect. */
   public static final String EVERYBODY = "everybody";
 
@@ -30,6 +33,7 @@ public record AccessRule(String subject, List<String> rights, Bytes prefix) {
 
   private static final String ROLE = "role ";
   private static final int PREFIX_BYTES = 256;
+  private static final int EXCEPTIONS = 128;
   private static final Pattern ESCAPE = Pattern.compile("\\\\x(\\p{XDigit}{2})");
   private static final Pattern CLIENT =
       Pattern.compile("client c(0|[1-9a-f][0-9a-f]{0,15})-(0|[1-9a-f][0-9a-f]{0,15})");
@@ -50,12 +54,36 @@ public record AccessRule(String subject, List<String> rights, Bytes prefix) {
     rights = Names.checkedOrAll(rights, "a right");
     if (rights.isEmpty()) {
       throw new IllegalArgumentException("a rule gives at least one right");
-    } else if (prefix.length() > PREFIX_BYTES) {
+    } else if (except.size() > EXCEPTIONS) {
+      throw new IllegalArgumentException("a rule has at most " + EXCEPTIONS + " exceptions");
+    }
+    check(prefix);
+    except = except.stream().distinct().sorted(Comparator.comparing(AccessRule::text)).toList();
+    for (Bytes each : except) {
+      check(each);
+      if (each.equals(prefix) || !text(each).startsWith(text(prefix))) {
+        throw new IllegalArgumentException(
+            "an exception begins with the rule's prefix, and is longer");
+      }
+    }
+  }
+
+  /** A rule without exceptions. */
+  public AccessRule(String subject, List<String> rights, Bytes prefix) {
+    this(subject, rights, prefix, List.of());
+  }
+
+  private static void check(Bytes prefix) {
+    if (prefix.length() > PREFIX_BYTES) {
       throw new IllegalArgumentException("a prefix has at most " + PREFIX_BYTES + " bytes");
-    } else if (OPEN_ENDED.matcher(new String(prefix.array(), ISO_8859_1)).find()) {
+    } else if (OPEN_ENDED.matcher(text(prefix)).find()) {
       throw new IllegalArgumentException(
           "in a prefix, " + ORGANISATION + " must be followed by a separator such as '/'");
     }
+  }
+
+  private static String text(Bytes prefix) {
+    return new String(prefix.array(), ISO_8859_1);
   }
 
   /** A rule for all keys. */
@@ -78,12 +106,24 @@ public record AccessRule(String subject, List<String> rights, Bytes prefix) {
     return rights.contains(right) || rights.contains(Names.ALL);
   }
 
-  /** The prefix for a client of this organisation; null if it needs one and the name is empty. */
-  public byte @Nullable [] prefixFor(String organisation) {
-    String text = new String(prefix.array(), ISO_8859_1);
-    return organisation.isEmpty() && text.contains(ORGANISATION)
-        ? null
-        : text.replace(ORGANISATION, organisation).getBytes(ISO_8859_1);
+  /** Whether it gives its rights on all keys that begin with these bytes. */
+  public boolean covers(Bytes start) {
+    String keys = text(start);
+    return keys.startsWith(text(prefix))
+        && except.stream()
+            .map(AccessRule::text)
+            .noneMatch(each -> keys.startsWith(each) || each.startsWith(keys));
+  }
+
+  /** Whether it can apply to a client that has no organisation. */
+  public boolean needsNoOrganisation() {
+    return Stream.concat(Stream.of(prefix), except.stream())
+        .noneMatch(each -> text(each).contains(ORGANISATION));
+  }
+
+  /** What a prefix stands for with a client of this organisation. */
+  public static byte[] expand(Bytes prefix, String organisation) {
+    return text(prefix).replace(ORGANISATION, organisation).getBytes(ISO_8859_1);
   }
 
   /** One line that shows each byte of the rule. */
@@ -92,7 +132,17 @@ public record AccessRule(String subject, List<String> rights, Bytes prefix) {
     return subject
         + ": "
         + (rights.contains(Names.ALL) ? "all rights" : String.join(", ", rights))
-        + (prefix.length() == 0 ? "" : " under '" + escaped(prefix.array()) + "'");
+        + (prefix.length() == 0 ? "" : " under '" + escaped(prefix.array()) + "'")
+        + exceptions();
+  }
+
+  /** The end of that line; empty if it has none. */
+  public String exceptions() {
+    return except.isEmpty()
+        ? ""
+        : except.stream()
+            .map(each -> escaped(each.array()))
+            .collect(Collectors.joining("', '", " except '", "'"));
   }
 
   /** Printable ASCII stays, and any other byte becomes {@code \xNN}, as do quote and backslash. */
@@ -121,13 +171,16 @@ public record AccessRule(String subject, List<String> rights, Bytes prefix) {
   }
 
   void encodeTo(Encoder out) {
-    out.text(subject).texts(rights).bytes(prefix);
+    out.text(subject).texts(rights).bytes(prefix).i32(except.size());
+    except.forEach(out::bytes);
   }
 
   static AccessRule decode(Decoder in) throws DecodeException {
     return new AccessRule(
         in.text(2 * Names.BYTES, "a subject"),
         in.texts(Names.MOST, Names.BYTES, "rights"),
-        in.bytes(PREFIX_BYTES, "a prefix"));
+        in.bytes(PREFIX_BYTES, "a prefix"),
+        in.list(
+            EXCEPTIONS, Integer.BYTES, "exceptions", each -> each.bytes(PREFIX_BYTES, "a prefix")));
   }
 }

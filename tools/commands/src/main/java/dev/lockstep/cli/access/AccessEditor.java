@@ -15,7 +15,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -87,35 +89,45 @@ public final class AccessEditor {
     }
   }
 
-  /**
-   * Sets the rights of one subject under one prefix.
-   *
-   * @param rights none remove its rule
-   */
-  public static Access withRights(
-      Access access, String subject, Bytes prefix, List<String> rights) {
-    List<AccessRule> rules = new ArrayList<>();
-    boolean isPlaced = rights.isEmpty();
-    for (AccessRule rule : access.rules()) {
-      if (!rule.subject().equals(subject) || !rule.prefix().equals(prefix)) {
-        rules.add(rule);
-      } else if (!isPlaced) {
-        rules.add(new AccessRule(subject, rights, prefix));
-        isPlaced = true;
+  /** Adds the rights to those of the rule with the same subject and keys, if there is one. */
+  public static Access with(Access access, AccessRule added) {
+    List<AccessRule> rules = new ArrayList<>(access.rules());
+    for (int i = 0; i < rules.size(); i++) {
+      AccessRule rule = rules.get(i);
+      if (isFor(rule, added.subject(), added.prefix()) && rule.except().equals(added.except())) {
+        List<String> rights =
+            Stream.concat(rule.rights().stream(), added.rights().stream()).toList();
+        rules.set(i, new AccessRule(rule.subject(), rights, rule.prefix(), rule.except()));
+        return access.withRules(rules);
       }
     }
-    if (!isPlaced) {
-      rules.add(new AccessRule(subject, rights, prefix));
+    return access.and(List.of(added));
+  }
+
+  /** The rule replaces all that have its subject and prefix. */
+  public static Access withOnly(Access access, AccessRule rule) {
+    List<AccessRule> rules = new ArrayList<>(access.rules());
+    rules.removeIf(each -> !each.equals(rule) && isFor(each, rule.subject(), rule.prefix()));
+    return access.withRules(rules).and(List.of(rule));
+  }
+
+  /** Takes rights from all rules for exactly this subject and prefix. */
+  public static Access without(
+      Access access, String subject, Bytes prefix, Predicate<String> taken) {
+    List<AccessRule> rules = new ArrayList<>();
+    for (AccessRule rule : access.rules()) {
+      List<String> rest = rule.rights().stream().filter(taken.negate()).toList();
+      if (!isFor(rule, subject, prefix)) {
+        rules.add(rule);
+      } else if (!rest.isEmpty()) {
+        rules.add(new AccessRule(subject, rest, prefix, rule.except()));
+      }
     }
     return access.withRules(rules);
   }
 
-  /** The rights that the rules for exactly this subject and prefix give. */
-  public static List<String> rightsOf(Access access, String subject, Bytes prefix) {
-    return access.rules().stream()
-        .filter(rule -> rule.subject().equals(subject) && rule.prefix().equals(prefix))
-        .flatMap(rule -> rule.rights().stream())
-        .toList();
+  private static boolean isFor(AccessRule rule, String subject, Bytes prefix) {
+    return rule.subject().equals(subject) && rule.prefix().equals(prefix);
   }
 
   /**

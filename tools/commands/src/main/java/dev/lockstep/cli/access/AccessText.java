@@ -79,7 +79,11 @@ public final class AccessText {
                         "rights",
                         rule.rights(),
                         "prefix",
-                        AccessRule.escaped(rule.prefix().array())))
+                        AccessRule.escaped(rule.prefix().array()),
+                        "except",
+                        rule.except().stream()
+                            .map(each -> AccessRule.escaped(each.array()))
+                            .toList()))
             .toList());
   }
 

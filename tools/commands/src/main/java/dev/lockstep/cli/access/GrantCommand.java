@@ -14,6 +14,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
@@ -36,6 +37,10 @@ import picocli.CommandLine.Spec;
     versionProvider = BuildVersion.class)
 @NullMarked
 public final class GrantCommand implements Callable<Integer> {
+  /** Either would silently give rights on other keys than those that were meant. */
+  private static final Pattern MISSPELT =
+      Pattern.compile("(?!\\{organisation})\\{(?i:org)\\w*}|\\\\x(?!\\p{XDigit}{2})");
+
   @Mixin private ClusterArgument folder;
 
   @Parameters(
@@ -48,7 +53,7 @@ public final class GrantCommand implements Callable<Integer> {
       index = "2",
       paramLabel = "RIGHTS",
       description =
-          "Such as read,write; 'all'; or 'none', which removes the rule for WHO with this prefix.")
+          "Such as read,write; 'all'; or 'none', which removes the rules for WHO with this prefix.")
   private String rights;
 
   @Option(
@@ -58,6 +63,12 @@ public final class GrantCommand implements Callable<Integer> {
       description =
           "The keys of the rule (default: all). {organisation} stands for the caller's, and \\xNN for a byte.")
   private String prefix;
+
+  @Option(
+      names = "--except",
+      paramLabel = "PREFIX",
+      description = "A longer prefix, under which this rule gives nothing. May be repeated.")
+  private List<String> except = List.of();
 
   @Option(
       names = "--only",
@@ -75,14 +86,15 @@ public final class GrantCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     ClusterDirectory directory = folder.open();
     String subject = AccessEditor.subject(directory, who);
-    Bytes keys = AccessRule.unescaped(prefix);
+    Bytes keys = keys(prefix);
     List<String> given =
         Stream.of(rights.toLowerCase(Locale.ROOT).split(",", -1))
             .map(String::strip)
             .map(each -> each.equals("all") ? Names.ALL : each)
             .toList();
-    if (given.contains("none") && given.size() > 1) {
-      throw new ParameterException(spec.commandLine(), "'none' cannot be combined with rights");
+    if (given.contains("none") && (given.size() > 1 || !except.isEmpty())) {
+      throw new ParameterException(
+          spec.commandLine(), "'none' cannot be combined with rights or --except");
     }
     PrintWriter out = spec.commandLine().getOut();
     editor
@@ -92,20 +104,29 @@ public final class GrantCommand implements Callable<Integer> {
     return 0;
   }
 
+  private Bytes keys(String text) {
+    if (MISSPELT.matcher(text).find()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "'%s' is no valid prefix: write %s for the caller's, and \\xNN for a byte"
+              .formatted(Text.printable(text), AccessRule.ORGANISATION));
+    }
+    return AccessRule.unescaped(text);
+  }
+
   private Access edit(Access access, String subject, Bytes keys, List<String> given) {
-    List<String> before = AccessEditor.rightsOf(access, subject, keys);
     if (!given.contains("none")) {
-      return AccessEditor.withRights(
-          access,
-          subject,
-          keys,
-          replaces ? given : Stream.concat(before.stream(), given.stream()).toList());
-    } else if (before.isEmpty()) {
+      AccessRule rule =
+          new AccessRule(subject, given, keys, except.stream().map(this::keys).toList());
+      return replaces ? AccessEditor.withOnly(access, rule) : AccessEditor.with(access, rule);
+    }
+    Access rest = AccessEditor.without(access, subject, keys, any -> true);
+    if (rest.equals(access)) {
       throw new CommandFailure(
           "there is no rule for "
               + Text.printable(subject)
               + " with exactly this prefix; see 'lockstep view show'");
     }
-    return AccessEditor.withRights(access, subject, keys, List.of());
+    return rest;
   }
 }

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -56,12 +55,8 @@ public record RightHolders(String right, Bytes prefix) {
 
   /** The subjects of those rules that give the right on all of the keys. */
   public List<String> among(List<AccessRule> rules) {
-    byte[] start = prefix.array();
     return rules.stream()
-        .filter(rule -> rule.gives(right) && rule.prefix().length() <= start.length)
-        .filter(
-            rule ->
-                Arrays.equals(rule.prefix().array(), Arrays.copyOf(start, rule.prefix().length())))
+        .filter(rule -> rule.gives(right) && rule.covers(prefix))
         .map(AccessRule::subject)
         .distinct()
         .toList();
@@ -80,6 +75,7 @@ public record RightHolders(String right, Bytes prefix) {
     return access.rules().stream()
         .filter(rule -> rule.prefix().equals(prefix) && rule.rights().contains(right))
         .map(AccessRule::subject)
+        .distinct()
         .toList();
   }
 
@@ -96,14 +92,10 @@ public record RightHolders(String right, Bytes prefix) {
         throw new IllegalArgumentException(
             "there is no rule for " + rule(subject) + "; see 'lockstep view show'");
       }
-      List<String> rights = new ArrayList<>(AccessEditor.rightsOf(next, subject, prefix));
-      rights.removeIf(right::equals);
-      next = AccessEditor.withRights(next, subject, prefix, rights);
+      next = AccessEditor.without(next, subject, prefix, right::equals);
     }
     for (String subject : added) {
-      List<String> rights = new ArrayList<>(AccessEditor.rightsOf(next, subject, prefix));
-      rights.add(right);
-      next = AccessEditor.withRights(next, subject, prefix, rights);
+      next = AccessEditor.with(next, rule(subject));
     }
     return next;
   }

@@ -100,7 +100,9 @@ final class EtcdGrantCommand implements Callable<Integer> {
   /** A store that is closed already may be closed again. */
   private static Access edit(Access access, String subject, Bytes keys, List<String> given) {
     boolean closes = subject.equals(AccessRule.EVERYBODY) && keys.length() == 0;
-    if (given.isEmpty() && !closes && AccessEditor.rightsOf(access, subject, keys).isEmpty()) {
+    if (given.isEmpty()
+        && !closes
+        && StoreRights.with(access, subject, keys, given).equals(access)) {
       throw new CommandFailure(
           "this client has no rule for exactly this prefix; see 'lockstep etcd status'");
     }

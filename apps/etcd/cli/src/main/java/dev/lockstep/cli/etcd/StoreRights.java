@@ -12,7 +12,6 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.Access;
 import dev.lockstep.protocol.view.AccessRule;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -32,14 +31,17 @@ final class StoreRights {
       String subject =
           id.hasRemaining() ? AccessRule.client(id.getLong(), id.getLong()) : AccessRule.EVERYBODY;
       Bytes prefix = new Bytes(rule.getPrefix().toByteArray());
-      List<String> rights = new ArrayList<>(AccessEditor.rightsOf(access, subject, prefix));
-      Stream.of(
-              rule.getRead() ? Need.READ : "",
-              rule.getWrite() ? Need.WRITE : "",
-              rule.getCompact() ? EtcdService.COMPACT : "")
-          .filter(right -> !right.isEmpty())
-          .forEach(rights::add);
-      access = with(access, subject, prefix, rights);
+      List<String> rights =
+          Stream.of(
+                  rule.getRead() ? Need.READ : "",
+                  rule.getWrite() ? Need.WRITE : "",
+                  rule.getCompact() ? EtcdService.COMPACT : "")
+              .filter(right -> !right.isEmpty())
+              .toList();
+      for (String right : rights) {
+        Bytes keys = right.equals(EtcdService.COMPACT) ? Bytes.EMPTY : prefix;
+        access = AccessEditor.with(access, new AccessRule(subject, List.of(right), keys));
+      }
     }
     return access.rules();
   }
@@ -48,7 +50,10 @@ final class StoreRights {
   static Access with(Access access, String subject, Bytes prefix, List<String> rights) {
     List<String> onKeys =
         rights.stream().filter(each -> !each.equals(EtcdService.COMPACT)).toList();
-    Access next = AccessEditor.withRights(access, subject, prefix, onKeys);
+    Access next =
+        onKeys.isEmpty()
+            ? AccessEditor.without(access, subject, prefix, any -> true)
+            : AccessEditor.withOnly(access, new AccessRule(subject, onKeys, prefix));
     return rights.contains(EtcdService.COMPACT)
         ? new RightHolders(EtcdService.COMPACT).change(next, List.of(subject), List.of())
         : next;

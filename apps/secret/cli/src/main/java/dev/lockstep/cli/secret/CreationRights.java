@@ -7,6 +7,7 @@ import dev.lockstep.apps.secret.SecretService;
 import dev.lockstep.cli.access.RightHolders;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.AccessRule;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -27,31 +28,33 @@ final class CreationRights {
   }
 
   static RightHolders under(String prefix) {
-    return new RightHolders(SecretService.CREATE, new Bytes(prefix.getBytes(UTF_8)));
+    return new RightHolders(SecretService.CREATE, bytes(prefix));
   }
 
-  /** Those that no longer prefix has made an exception from. */
-  List<AccessRule> kept() {
-    return rules(false);
+  /** The longest prefix decided, so a longer one that omits a subject is an exception. */
+  List<AccessRule> rules() {
+    List<AccessRule> rules = new ArrayList<>();
+    subjects.forEach(
+        (prefix, own) ->
+            own.forEach(
+                subject ->
+                    rules.add(
+                        new AccessRule(
+                            subject,
+                            List.of(SecretService.CREATE),
+                            bytes(prefix),
+                            exceptions(prefix, subject)))));
+    return rules;
   }
 
-  /** The others. An access rule has no exceptions, so each would open names that were reserved. */
-  List<AccessRule> dropped() {
-    return rules(true);
-  }
-
-  private List<AccessRule> rules(boolean withException) {
+  private List<Bytes> exceptions(String prefix, String subject) {
     return subjects.entrySet().stream()
-        .flatMap(
-            each ->
-                each.getValue().stream()
-                    .filter(subject -> hasException(each.getKey(), subject) == withException)
-                    .map(under(each.getKey())::rule))
+        .filter(each -> each.getKey().startsWith(prefix) && !each.getValue().contains(subject))
+        .map(each -> bytes(each.getKey()))
         .toList();
   }
 
-  private boolean hasException(String prefix, String subject) {
-    return subjects.entrySet().stream()
-        .anyMatch(each -> each.getKey().startsWith(prefix) && !each.getValue().contains(subject));
+  private static Bytes bytes(String prefix) {
+    return new Bytes(prefix.getBytes(UTF_8));
   }
 }

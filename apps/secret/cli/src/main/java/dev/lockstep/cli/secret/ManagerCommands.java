@@ -216,7 +216,7 @@ final class ManagerCommands {
         if (rule.gives(SecretService.CREATE)) {
           shown
               .computeIfAbsent(AccessRule.escaped(rule.prefix().array()), any -> new ArrayList<>())
-              .add(RightHolders.shown(rule.subject()));
+              .add(RightHolders.shown(rule.subject()) + rule.exceptions());
         }
       }
       shown.forEach(

@@ -123,14 +123,9 @@ public final class SecretApplication implements Application, GroupExtension {
                 .creationRules()
                 .<Map<String, List<UUID>>>map(CreationRules::creators)
                 .orElse(Map.of()));
-    for (AccessRule rule : creators.dropped()) {
-      group.say(
-          "WARNING: the rule for %s is not kept, because it would open a reserved prefix. Give other prefixes with 'lockstep secret creators'.",
-          rule);
-    }
     List<AccessRule> rules = new ArrayList<>(foundingRules(Map.of()));
     rules.add(AccessRule.of(AccessRule.EVERYBODY, Need.READ, Need.WRITE, SecretService.LIST));
-    rules.addAll(creators.kept());
+    rules.addAll(creators.rules());
     return rules;
   }
 

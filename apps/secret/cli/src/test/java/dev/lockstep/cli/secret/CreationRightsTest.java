@@ -14,20 +14,21 @@ class CreationRightsTest {
 
   @Test
   void withoutAReservedPrefixEverybodyKeepsTheRight() {
-    assertThat(new CreationRights(Map.of()).kept())
+    assertThat(new CreationRights(Map.of()).rules())
         .map(AccessRule::toString)
         .containsExactly("everybody: create");
   }
 
   @Test
-  void noRuleOpensAReservedPrefix() {
+  void eachKeepsItsRightAndNoRuleOpensAReservedPrefix() {
     CreationRights rights =
         new CreationRights(Map.of("db/", List.of(ONE, TWO), "db/prod/", List.of(TWO)));
-    assertThat(rights.kept())
+    assertThat(rights.rules())
         .map(AccessRule::toString)
-        .containsExactly("client c2-2: create under 'db/'", "client c2-2: create under 'db/prod/'");
-    assertThat(rights.dropped())
-        .map(AccessRule::toString)
-        .containsExactly("everybody: create", "client c1-1: create under 'db/'");
+        .containsExactly(
+            "everybody: create except 'db/', 'db/prod/'",
+            "client c1-1: create under 'db/' except 'db/prod/'",
+            "client c2-2: create under 'db/'",
+            "client c2-2: create under 'db/prod/'");
   }
 }
