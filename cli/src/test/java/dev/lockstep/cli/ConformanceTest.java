@@ -173,6 +173,7 @@ class ConformanceTest extends GroupTest {
 
   /** The client cannot store the view that it learns. */
   private void replaceBehindAReadOnlyClient() throws Exception {
+    usage.outlive(Usage.OWNERS - 1);
     mount("program");
     for (String name : group.path("g").toFile().list()) {
       if (name.equals("client") || name.endsWith(".yaml")) {
@@ -188,6 +189,7 @@ class ConformanceTest extends GroupTest {
   }
 
   private void replaceAllFounders() throws Exception {
+    usage.outlive(Usage.OWNERS);
     while (usage.replaced < Usage.OWNERS) {
       usage.replace(usage.replaced++);
     }

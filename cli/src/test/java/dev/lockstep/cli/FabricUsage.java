@@ -101,6 +101,10 @@ final class FabricUsage extends Usage.Counted {
     return height - 1;
   }
 
+  /** The last founder's authority has certified all clients, and all later nodes have it. */
+  @Override
+  void outlive(int owner) {}
+
   @Override
   void replace(int founder) throws Exception {
     String card = keygen(OWNERS + founder);

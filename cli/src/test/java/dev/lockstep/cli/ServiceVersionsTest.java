@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.GroupTest;
+import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.testsupport.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -162,7 +163,11 @@ class ServiceVersionsTest extends GroupTest {
     assertThat(Shop.highest(group)).isEqualTo(1062);
 
     loseData(1, 2, 3, 4);
+    assertThat(ClusterDirectory.open(group.path("g")).view().build()).isPresent();
     assertThat(restore("@before", "")).contains("service version 2");
+    assertThat(ClusterDirectory.open(group.path("g")).view().build())
+        .as("other code may repeat the switch")
+        .isEmpty();
     Shop.bid(group, 1053);
     assertThat(Shop.highest(group)).isEqualTo(1052);
   }

@@ -107,6 +107,11 @@ class Usage {
     return true;
   }
 
+  /** The first client would leave with its founder, so this owner certifies it. */
+  void outlive(int owner) {
+    group.ok("client-cert @g client --renew --organisation owner-" + owner);
+  }
+
   /** Replaces a founder by a new owner. */
   void replace(int founder) throws Exception {
     String command =
