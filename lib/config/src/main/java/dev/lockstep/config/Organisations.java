@@ -80,8 +80,13 @@ public final class Organisations {
       access = leaves ? access.without(each.name()) : access.with(each.withReplicas(left));
     }
     Rule.require(!access.organisations().isEmpty(), "no organisation would remain");
-    ViewChange next = change.withAccess(access);
-    List<Bytes> kept = authorities(access).toList();
+    return revokingDropped(base, change.withAccess(access));
+  }
+
+  /** The change, which also revokes each authority of the view that it no longer has. */
+  public static ViewChange revokingDropped(View base, ViewChange change) {
+    ViewChange next = change;
+    List<Bytes> kept = change.access().stream().flatMap(Organisations::authorities).toList();
     for (Bytes authority : base.access().stream().flatMap(Organisations::authorities).toList()) {
       next = kept.contains(authority) ? next : next.withRevoked(authority);
     }

@@ -2,6 +2,7 @@ package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.Main;
 import dev.lockstep.fabric.consortium.Proposal;
+import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.NodeCard;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,7 +50,8 @@ final class FabricAddNodeCommand implements Callable<Integer> {
     }
     Proposal change =
         new Proposal.ChangeNodes(
-            NodeCard.read(node).joiner(), replaced == null ? Proposal.NOBODY : replaced);
+            NodeCard.read(node).joiner(FabricFolder.open(directory).cluster().view()),
+            replaced == null ? Proposal.NOBODY : replaced);
     return Approvals.changeNodes(directory, change, spec.commandLine().getOut());
   }
 }

@@ -20,12 +20,16 @@ import picocli.CommandLine.Spec;
     name = "invite",
     description = {
       "Write the public files that a new node needs, for its 'fabric install'.",
-      "One founding organisation does this. The files let the node connect as a client. It gets blocks and a vote only through 'fabric add-node'."
+      "One member does this, after a quorum has run 'fabric add-node'. In a service from before 0.7 it must be a founder."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 final class FabricInviteCommand implements Callable<Integer> {
+  // The nodes admit an organisation a moment after the last approval.
+  private static final int POLLS = 40;
+  private static final int POLL_MILLIS = 250;
+
   @Parameters(index = "0", paramLabel = "DIR", description = "This organisation's folder.")
   private Path directory;
 
@@ -38,8 +42,13 @@ final class FabricInviteCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     NodeCard card = NodeCard.read(node);
+    for (int poll = 0;
+        poll < POLLS && !PublicFiles.canInvite(FabricFolder.open(directory), card);
+        poll++) {
+      Thread.sleep(POLL_MILLIS);
+    }
     PublicFiles.invite(FabricFolder.open(directory), card, to);
     PrintWriter out = spec.commandLine().getOut();
     out.printf("Give %s to the operator of node %d.%n", to, card.id());

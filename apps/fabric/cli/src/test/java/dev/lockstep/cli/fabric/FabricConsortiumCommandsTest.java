@@ -108,6 +108,12 @@ class FabricConsortiumCommandsTest {
         .contains("cluster.yaml.old-1");
     assertThat(temp.resolve("o1/cluster.yaml.old-1")).content().endsWith("# edited\n");
 
+    assertThat(run(2, "invite @o1 @o4/node-4.yaml @early")).contains("'lockstep fabric add-node'");
+    assertNoSecret("public");
+
+    // A service from before 0.7 has no organisations, so a founder certifies the clients.
+    String founded = Files.readString(edited);
+    Files.writeString(edited, founded.replaceFirst("(?m)^access:\\n( .*\\n)+", ""));
     run(0, "invite @o1 @o4/node-4.yaml @invitation");
     run(0, "install @o4 @invitation");
     assertThat(ReplicaDirectory.open(temp.resolve("o4/replica-4")).cluster().managers().needed())
@@ -115,8 +121,8 @@ class FabricConsortiumCommandsTest {
     assertThat(ClientDirectory.open(temp.resolve("o4/client-frontend-4")).cluster().joined())
         .hasSize(1);
     assertThat(run(2, "invite @o4 @o4/node-4.yaml @again")).contains("a founding organization");
-    assertNoSecret("public");
     assertNoSecret("invitation");
+    Files.writeString(edited, founded);
 
     assertThat(run(0, "takeover @o1 --channel bft10 --from-folder %blocks/bft10 --copy-only"))
         .contains("up to height 33");

@@ -149,15 +149,15 @@ public final class Consortium {
     if (signed.serial() != sender.serial() + 1) {
       return new Outcome(Kind.STALE, "node " + signed.node() + " has signed another proposal");
     }
-    sender =
-        new Node(sender.contact(), sender.key(), sender.role(), signed.serial(), sender.record());
+    sender = sender.withSerial(signed.serial());
     nodes.putAll(known);
     nodes.put(sender.id(), sender);
     try {
       Outcome outcome =
           execute(
               sender,
-              Proposal.decode(signed.proposal().array(), channels.wereRestored()),
+              Proposal.decode(
+                  signed.proposal().array(), channels.wereRestored(), founders.hasOrganisations()),
               signed.digest(),
               rules);
       completeChange();
@@ -172,7 +172,8 @@ public final class Consortium {
     founders
         .keys()
         .forEach(
-            (id, key) -> all.put(id, new Node(new View.Member(id, 1), key, Role.MEMBER, 0, null)));
+            (id, key) ->
+                all.put(id, new Node(new View.Member(id, 1), key, Role.MEMBER, 0, null, null)));
     return all;
   }
 
@@ -207,9 +208,7 @@ public final class Consortium {
 
   private Outcome register(Node sender, NodeRecord record) throws RefusedException {
     require(record.problem(sender.key()));
-    nodes.put(
-        sender.id(),
-        new Node(sender.contact(), sender.key(), sender.role(), sender.serial(), record));
+    nodes.put(sender.id(), sender.with(record));
     return Outcome.DONE;
   }
 
@@ -428,7 +427,13 @@ public final class Consortium {
       throw new RefusedException("the new node has the signing key of another replica");
     }
     require(joiner.record().problem(member.signingKey().raw()));
-    return new Node(joiner.contact(), member.signingKey().raw(), Role.JOINING, 0, joiner.record());
+    return new Node(
+        joiner.contact(),
+        member.signingKey().raw(),
+        Role.JOINING,
+        0,
+        joiner.record(),
+        joiner.authority());
   }
 
   private Outcome cancelChange(Node sender, Digest digest, RulesVersion rules)

@@ -2,6 +2,7 @@ package dev.lockstep.fabric.consortium;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.view.Organisation.Authority;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
@@ -35,6 +36,10 @@ public record Directory(
   public static final Directory EMPTY =
       new Directory(new TreeMap<>(), List.of(), new TreeMap<>(), new TreeSet<>());
 
+  // What follows a node's serial. Only a group that was founded with organisations has the latter.
+  private static final int RECORD = 1;
+  private static final int RECORD_AND_AUTHORITY = 2;
+
   /** Copies the collections. */
   public Directory {
     nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
@@ -67,15 +72,29 @@ public record Directory(
    * @param key the public signing key of its replica
    * @param serial of its last proposal
    * @param record null until a founding node has registered
+   * @param authority that it joined with; the first view has those of the founders
    */
   public record Node(
-      View.Member contact, Bytes key, Role role, long serial, @Nullable NodeRecord record) {
+      View.Member contact,
+      Bytes key,
+      Role role,
+      long serial,
+      @Nullable NodeRecord record,
+      @Nullable Authority authority) {
     public int id() {
       return contact.replica();
     }
 
     Node with(Role other) {
-      return new Node(contact, key, other, serial, record);
+      return new Node(contact, key, other, serial, record, authority);
+    }
+
+    Node with(NodeRecord other) {
+      return new Node(contact, key, role, serial, other, authority);
+    }
+
+    Node withSerial(long other) {
+      return new Node(contact, key, role, other, record, authority);
     }
   }
 
@@ -157,9 +176,12 @@ public record Directory(
     for (Node node : nodes.values()) {
       Encoding.write(out, node.contact);
       out.bytes(node.key.array()).u8(node.role.ordinal()).i64(node.serial);
-      out.flag(node.record != null);
+      out.u8(node.record == null ? 0 : node.authority == null ? RECORD : RECORD_AND_AUTHORITY);
       if (node.record != null) {
         node.record.write(out);
+      }
+      if (node.authority != null) {
+        Encoding.write(out, node.authority);
       }
     }
     out.i32(approvals.size());
@@ -180,13 +202,7 @@ public record Directory(
     ByteReader in = new ByteReader(bytes);
     SortedMap<Integer, Node> nodes = new TreeMap<>();
     for (int left = in.count(Integer.BYTES); left > 0; left--) {
-      Node node =
-          new Node(
-              Encoding.member(in),
-              new Bytes(in.bytes(Encoding.MAX_KEY_BYTES)),
-              Encoding.constant(in, Role.values()),
-              in.i64(),
-              in.flag() ? NodeRecord.read(in) : null);
+      Node node = readNode(in);
       nodes.put(node.id(), node);
     }
     List<Approval> approvals = new ArrayList<>();
@@ -209,5 +225,23 @@ public record Directory(
     }
     in.end();
     return new Directory(nodes, approvals, takenOver, removed);
+  }
+
+  private static Node readNode(ByteReader in) throws RefusedException {
+    View.Member contact = Encoding.member(in);
+    Bytes key = new Bytes(in.bytes(Encoding.MAX_KEY_BYTES));
+    Role role = Encoding.constant(in, Role.values());
+    long serial = in.i64();
+    int rest = in.u8();
+    if (rest > RECORD_AND_AUTHORITY) {
+      throw Encoding.malformed("A node has unknown fields.");
+    }
+    return new Node(
+        contact,
+        key,
+        role,
+        serial,
+        rest >= RECORD ? NodeRecord.read(in) : null,
+        rest == RECORD_AND_AUTHORITY ? Encoding.authority(in) : null);
   }
 }

@@ -1,7 +1,9 @@
 package dev.lockstep.fabric.consortium;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.crypto.ClientKey;
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.view.Organisation.Authority;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
@@ -56,5 +58,17 @@ final class Encoding {
     }
     return new View.Member(
         id, 1, new Bytes(in.bytes(MAX_KEY_BYTES)), new Bytes(in.bytes(MAX_KEY_BYTES)));
+  }
+
+  static void write(ByteWriter out, Authority authority) {
+    out.bytes(authority.key().array()).i64(authority.endMicros());
+  }
+
+  static Authority authority(ByteReader in) throws RefusedException {
+    Bytes key = new Bytes(in.bytes(MAX_KEY_BYTES));
+    if (ClientKey.ofEncoded(key).isEmpty()) {
+      throw malformed("A client authority has no P-256 key.");
+    }
+    return new Authority(key, in.i64());
   }
 }

@@ -1,6 +1,7 @@
 package dev.lockstep.fabric.consortium;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.protocol.view.Organisation.Authority;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
@@ -41,8 +42,12 @@ public sealed interface Proposal {
   /** Stops ordering and serving a channel. */
   record RemoveChannel(String channel) implements Proposal {}
 
-  /** A new node, as the view and as the other nodes will know it. */
-  record Joiner(View.Member contact, NodeRecord record) {}
+  /**
+   * A new node, as the view and as the other nodes will know it.
+   *
+   * @param authority certifies its clients; null in a group without organisations
+   */
+  record Joiner(View.Member contact, NodeRecord record, @Nullable Authority authority) {}
 
   /** Adds a node, removes one, or replaces one by the other. */
   record ChangeNodes(@Nullable Joiner joiner, int leaving) implements Proposal {}
@@ -70,19 +75,23 @@ public sealed interface Proposal {
         change.joiner.record.write(out);
       }
       out.i32(change.leaving);
+      if (change.joiner != null && change.joiner.authority != null) {
+        Encoding.write(out, change.joiner.authority);
+      }
     } else {
       out.u8(6);
     }
     return out.toByteArray();
   }
 
-  /** Reads what {@link #encode} wrote. */
-  static Proposal decode(byte[] bytes) throws RefusedException {
-    return decode(bytes, true);
-  }
-
-  /** Until a restore, {@link ResumeChannel} is as unknown as it is to release 0.4. */
-  static Proposal decode(byte[] bytes, boolean restored) throws RefusedException {
+  /**
+   * Reads what {@link #encode} wrote. Until a restore, {@link ResumeChannel} is as unknown as it is
+   * to release 0.4.
+   *
+   * @param hasOrganisations whether a joiner comes with its authority
+   */
+  static Proposal decode(byte[] bytes, boolean restored, boolean hasOrganisations)
+      throws RefusedException {
     ByteReader in = new ByteReader(bytes);
     int kind = in.u8();
     boolean resumes = restored && kind == 7;
@@ -93,14 +102,23 @@ public sealed interface Proposal {
           case 3 ->
               new AddChannel(ByteString.copyFrom(in.bytes(bytes.length)), Encoding.header(in));
           case 4 -> new RemoveChannel(in.string(Encoding.MAX_NAME_BYTES));
-          case 5 ->
-              new ChangeNodes(
-                  in.flag() ? new Joiner(Encoding.member(in), NodeRecord.read(in)) : null,
-                  in.i32());
+          case 5 -> changeNodes(in, hasOrganisations);
           case 6 -> new CancelChange();
           default -> throw Encoding.malformed("The kind of proposal " + kind + " is unknown.");
         };
     in.end();
     return resumes ? new ResumeChannel((AddChannel) proposal) : proposal;
+  }
+
+  private static ChangeNodes changeNodes(ByteReader in, boolean hasOrganisations)
+      throws RefusedException {
+    if (!in.flag()) {
+      return new ChangeNodes(null, in.i32());
+    }
+    View.Member contact = Encoding.member(in);
+    NodeRecord record = NodeRecord.read(in);
+    int leaving = in.i32();
+    return new ChangeNodes(
+        new Joiner(contact, record, hasOrganisations ? Encoding.authority(in) : null), leaving);
   }
 }

@@ -29,7 +29,8 @@ final class RestoredNodes {
       if (known == null) {
         // It registers its certificates by itself.
         Bytes key = Contact.decode(member).signingKey().raw();
-        nodes.put(member.replica(), new Node(member.withWeight(1), key, Role.MEMBER, 0, null));
+        nodes.put(
+            member.replica(), new Node(member.withWeight(1), key, Role.MEMBER, 0, null, null));
       } else if (known.role() == Role.JOINING || known.role() == Role.READY) {
         nodes.put(known.id(), known.with(Role.MEMBER));
       }

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.hyperledger.fabric.protos.msp.SerializedIdentity;
 
 /**
@@ -97,8 +98,12 @@ public record FabricInit(
       List<ClusterConfig.Member> members =
           ClusterConfig.builder(NAME).hosts(keys, hosts, basePort).build().members();
       cluster =
-          cluster(members, genesis, heavy, envelopeBytes)
-              .withAuthorities(List.of(keys.authority().certificate()));
+          cluster(
+              members,
+              genesis,
+              heavy,
+              envelopeBytes,
+              made -> made.clientAuthority(keys.authority().certificate()));
     } catch (IllegalArgumentException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -147,14 +152,15 @@ public record FabricInit(
   }
 
   /**
-   * A group without client authorities. Its nodes are its managers. Its requests have room for the
-   * channels' largest envelope, or for the usual one if it begins without channels.
+   * A group whose nodes are its managers. Its requests have room for the channels' largest
+   * envelope, or for the usual one if it begins without channels.
    */
   static ClusterConfig cluster(
       List<ClusterConfig.Member> members,
       List<Path> genesis,
       List<Integer> heavy,
-      int envelopeBytes)
+      int envelopeBytes,
+      Consumer<ClusterConfig.Builder> organisations)
       throws IOException {
     long largest = genesis.isEmpty() && envelopeBytes == 0 ? USUAL_ENVELOPE_BYTES : envelopeBytes;
     Set<String> channels = new HashSet<>();
@@ -176,8 +182,8 @@ public record FabricInit(
             .limits(limits((int) Math.min(MOST_REQUEST_BYTES, largest + REQUEST_ROOM_BYTES)))
             .members(members)
             .managers(ViewPlan.managers(keys))
-            .open() // until the callers add the authorities
             .quota(0);
+    organisations.accept(builder);
     if (!heavy.isEmpty()) {
       View equal = builder.build().view();
       builder.weights(Weights.of(equal.mode(), equal.faults(), equal.leaderOrder(), heavy));

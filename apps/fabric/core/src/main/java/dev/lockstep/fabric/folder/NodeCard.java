@@ -4,16 +4,23 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Contact;
 import dev.lockstep.config.Hosts;
+import dev.lockstep.config.Organisations;
 import dev.lockstep.config.Section;
+import dev.lockstep.crypto.ClientAuthority;
+import dev.lockstep.crypto.ClientKey;
 import dev.lockstep.crypto.Pem;
 import dev.lockstep.crypto.SigningPublicKey;
+import dev.lockstep.fabric.consortium.NodeOrganisations;
 import dev.lockstep.fabric.consortium.NodeRecord;
 import dev.lockstep.fabric.consortium.Proposal;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.view.Organisation;
+import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +34,7 @@ import org.jspecify.annotations.NullMarked;
  * @param basePort the first of its ports
  * @param certificate the one that it signs blocks with, PEM
  * @param proof see {@link NodeRecord#proof}; hexadecimal
- * @param clientAuthority PEM; a founder certifies its own clients of the group with it
+ * @param clientAuthority PEM; the node certifies its own clients of the group with it
  * @param clients a PEM certificate with the key of each of its clients of the group, by folder
  */
 @NullMarked
@@ -42,6 +49,8 @@ public record NodeCard(
     String proof,
     String clientAuthority,
     Map<String, String> clients) {
+  /** The client with which the commands connect. */
+  static final String OPERATOR = "client";
 
   /**
    * Reads and checks a file.
@@ -75,7 +84,7 @@ public record NodeCard(
     try {
       problem = card.record().problem(card.member().signingKey().raw());
       Hosts.parse(card.host);
-      Pem.certificate(card.clientAuthority);
+      ClientKey.of(card.authority().getPublicKey());
       if (!card.clients.keySet().equals(Set.copyOf(clientFolders(card.id)))) {
         problem = "clients must have the keys " + clientFolders(card.id);
       }
@@ -91,7 +100,7 @@ public record NodeCard(
 
   /** The folders of the clients that a node, its frontend and the commands connect as. */
   static List<String> clientFolders(int id) {
-    return List.of("client", "client-node-" + id, "client-frontend-" + id);
+    return List.of(OPERATOR, "client-node-" + id, "client-frontend-" + id);
   }
 
   static String hex(Digest digest) {
@@ -122,8 +131,24 @@ public record NodeCard(
         ByteString.copyFrom(HexFormat.of().parseHex(proof)));
   }
 
-  /** The node in a proposal to add it. */
-  public Proposal.Joiner joiner() {
-    return new Proposal.Joiner(Contact.toView(member()), record());
+  X509Certificate authority() {
+    return Pem.certificate(clientAuthority);
+  }
+
+  /**
+   * The node in a proposal to add it to this view.
+   *
+   * @throws IOException with one sentence if its clients could never connect
+   */
+  public Proposal.Joiner joiner(View view) throws IOException {
+    Organisation.Authority own = ClientAuthority.inView(authority());
+    if (NodeOrganisations.isRevoked(view, own)) {
+      throw new IOException(
+          "node "
+              + id
+              + " has the client authority of an organisation that has left; run 'lockstep fabric keygen' in a new folder");
+    }
+    return new Proposal.Joiner(
+        Contact.toView(member()), record(), Organisations.areIn(view) ? own : null);
   }
 }

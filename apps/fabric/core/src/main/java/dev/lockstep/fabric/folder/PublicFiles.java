@@ -5,20 +5,27 @@ import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.KnownViews;
+import dev.lockstep.config.Organisations;
 import dev.lockstep.crypto.ClientAuthority;
 import dev.lockstep.crypto.ClientCertificate;
 import dev.lockstep.crypto.DurableMove;
 import dev.lockstep.crypto.Pem;
 import dev.lockstep.crypto.ReplicaCredentials;
+import dev.lockstep.fabric.consortium.NodeOrganisations;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.protocol.view.Access;
+import dev.lockstep.protocol.view.Organisation;
+import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.PublicKey;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,7 +35,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The folder without secrets that organizations exchange: {@code cluster.yaml}, {@code
  * fabric.yaml}, genesis blocks and certificates. For a node that joins later it also holds the
- * group's views and certificates for the node's clients.
+ * group's views.
  */
 @NullMarked
 public final class PublicFiles {
@@ -56,12 +63,11 @@ public final class PublicFiles {
     try {
       cluster =
           FabricInit.cluster(
-                  cards.stream().map(NodeCard::member).toList(), genesis, heavy, envelopeBytes)
-              .withAuthorities(
-                  cards.stream()
-                      .map(card -> Pem.certificate(card.clientAuthority()))
-                      .distinct()
-                      .toList());
+              cards.stream().map(NodeCard::member).toList(),
+              genesis,
+              heavy,
+              envelopeBytes,
+              builder -> addOrganisations(builder, cards));
     } catch (IllegalArgumentException e) {
       throw new IOException("the nodes do not make a group: " + e.getMessage(), e);
     }
@@ -78,10 +84,39 @@ public final class PublicFiles {
     return FabricFolder.open(out).warnings(genesis);
   }
 
-  /** Writes the files for a node that joins, and certifies its clients with this folder's key. */
+  private static void addOrganisations(ClusterConfig.Builder builder, List<NodeCard> cards) {
+    Map<X509Certificate, List<Integer>> nodes = new LinkedHashMap<>();
+    cards.forEach(
+        card -> nodes.computeIfAbsent(card.authority(), any -> new ArrayList<>()).add(card.id()));
+    nodes.forEach(
+        (authority, ids) ->
+            builder.organisation(
+                NodeOrganisations.nameOf(ids.get(0)),
+                List.of(authority),
+                ids,
+                Access.SHARED_ROLES));
+  }
+
+  /** Whether the group has admitted the node's organisation, if it has organisations. */
+  public static boolean canInvite(FabricFolder service, NodeCard card) {
+    View view = service.cluster().view();
+    return !Organisations.areIn(view) || Organisations.of(view, card.authority()).isPresent();
+  }
+
+  /**
+   * Writes the files for a node that joins. In a group without organisations, this folder's
+   * authority certifies its clients.
+   */
   public static void invite(FabricFolder service, NodeCard card, Path out) throws IOException {
     ClusterConfig cluster = service.cluster().cluster();
-    ClientAuthority authority = authority(service.path(), cluster);
+    if (!canInvite(service, card)) {
+      throw new IOException(
+          "the group has not admitted node "
+              + card.id()
+              + " yet; a quorum must run 'lockstep fabric add-node' first, while the node in this folder runs");
+    }
+    ClientAuthority authority =
+        Organisations.areIn(cluster.view()) ? null : authority(service.path(), service.cluster());
     ClusterConfig.Member member = card.member();
     try {
       cluster = cluster.everybody().anyMatch(member::equals) ? cluster : cluster.withJoined(member);
@@ -95,8 +130,10 @@ public final class PublicFiles {
     nodes.add(publish(out, card));
     new FabricFile(service.file().channels(), nodes, service.file().rules()).write(out);
     write(out, cluster);
-    for (String name : card.clients().keySet()) {
-      certify(authority, cluster, card, name).write(Files.createDirectory(out.resolve(name)));
+    if (authority != null) {
+      for (String name : card.clients().keySet()) {
+        certify(authority, cluster, card, name).write(Files.createDirectory(out.resolve(name)));
+      }
     }
   }
 
@@ -127,7 +164,8 @@ public final class PublicFiles {
             certificates.put(service.resolve(name), ClientCertificate.load(from.resolve(name)));
           } else if (!isUsable(service.resolve(name))) {
             certificates.put(
-                service.resolve(name), certify(authority(service, cluster), cluster, card, name));
+                service.resolve(name),
+                certify(authority(service, source.cluster()), cluster, card, name));
           }
         }
       }
@@ -237,13 +275,16 @@ public final class PublicFiles {
     }
   }
 
-  private static ClientAuthority authority(Path service, ClusterConfig cluster) throws IOException {
+  private static ClientAuthority authority(Path service, ClusterDirectory group)
+      throws IOException {
     Path folder = service.resolve(NodeKeygen.AUTHORITY);
     ClientAuthority authority = Files.isDirectory(folder) ? ClientAuthority.load(folder) : null;
-    if (authority == null || !cluster.clientAuthorities().contains(authority.certificate())) {
+    if (authority == null
+        || !(group.cluster().clientAuthorities().contains(authority.certificate())
+            || Organisations.of(group.view(), authority.certificate()).isPresent())) {
       throw new IOException(
           folder
-              + " is not a client authority in cluster.yaml; a founding organization must run"
+              + " is not a client authority of the group; a founding organization must run"
               + " 'lockstep fabric invite' for the node");
     }
     return authority;
@@ -254,7 +295,13 @@ public final class PublicFiles {
       throws IOException {
     try {
       return authority.certify(
-          cluster.clusterDigest(), name, key(card, name), ClientAuthority.LONG);
+          cluster.clusterDigest(),
+          name,
+          key(card, name),
+          ClientAuthority.LONG,
+          name.equals(NodeCard.OPERATOR)
+              ? List.of(Access.WRITER, Organisation.OWNER)
+              : List.of(Access.WRITER));
     } catch (IllegalArgumentException e) {
       throw new IOException("the key of " + name + " of node " + card.id() + " is not P-256", e);
     }

@@ -118,6 +118,7 @@ public final class FabricNode implements AutoCloseable {
       server =
           new NodeServer(
               settings.cluster,
+              settings.views,
               new TlsIdentity(
                   settings.credentials.tlsKey(), List.of(settings.credentials.tlsCertificate())),
               settings.replica.revoked(),

@@ -8,6 +8,7 @@ import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.fabric.OrderingRule;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.consortium.Founders;
+import dev.lockstep.fabric.consortium.NodeOrganisations;
 import dev.lockstep.fabric.consortium.NodeRecord;
 import dev.lockstep.fabric.consortium.Outcome;
 import dev.lockstep.fabric.consortium.Proposal;
@@ -175,7 +176,9 @@ final class Membership implements AutoCloseable {
             .filter(node -> node.role() == Directory.Role.JOINING)
             .anyMatch(node -> view.anyOrNull(node.id()) == null && !mayFollow.test(node));
     // Without the joiner, the view may still have to follow an earlier change.
-    return ViewPlan.next(waits ? directory.withoutJoiner() : directory, view, past);
+    ViewChange ofReplicas =
+        ViewPlan.next(waits ? directory.withoutJoiner() : directory, view, past);
+    return ofReplicas != null ? ofReplicas : NodeOrganisations.next(directory, view);
   }
 
   /** Asks anew each time, because a node may return to its earlier release until the switch. */

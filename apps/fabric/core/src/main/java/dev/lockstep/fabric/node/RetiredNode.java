@@ -48,6 +48,7 @@ public final class RetiredNode implements AutoCloseable {
     server =
         new NodeServer(
             replica.cluster(),
+            replica.views(),
             new TlsIdentity(tls.getPrivateKey(), List.of((X509Certificate) tls.getCertificate())),
             replica.settings().revoked(),
             listen.getHostString(),

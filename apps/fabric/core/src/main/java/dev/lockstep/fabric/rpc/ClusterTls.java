@@ -1,6 +1,7 @@
 package dev.lockstep.fabric.rpc;
 
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.KnownViews;
 import dev.lockstep.config.RevokedClients;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ClusterTrust;
@@ -27,18 +28,23 @@ import javax.net.ssl.X509ExtendedTrustManager;
 final class ClusterTls {
   private ClusterTls() {}
 
-  /** For the server of a node. */
-  static SslContext server(ClusterConfig cluster, TlsIdentity identity, RevokedClients revoked) {
-    ClusterTrust trust = cluster.trust();
-    SslContextBuilder builder =
+  /** For the server of a node. It admits whom the newest of the views admits. */
+  static SslContext server(
+      ClusterConfig cluster, KnownViews views, TlsIdentity identity, RevokedClients revoked) {
+    return build(
         SslContextBuilder.forServer(identity.keyManager())
             .clientAuth(ClientAuth.REQUIRE)
             .trustManager(
                 new Judge(
-                    chain ->
-                        trust.isClient(chain)
-                            && !revoked.contains(ClusterTrust.identity(chain[0]))));
-    return build(builder);
+                    chain -> {
+                      ClusterTrust trust = cluster.trust();
+                      trust.follow(views.newest(cluster.view()));
+                      return trust.isClient(chain)
+                          && !trust.isRevoked(
+                              ClusterTrust.identity(chain[0]),
+                              trust.claimsOrNull(chain[0]),
+                              revoked::contains);
+                    })));
   }
 
   /** For a client of the group that connects to the node with this TLS key. */

@@ -1,6 +1,7 @@
 package dev.lockstep.fabric.rpc;
 
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.KnownViews;
 import dev.lockstep.config.RevokedClients;
 import dev.lockstep.fabric.deliver.Budget;
 import dev.lockstep.fabric.deliver.CertificateHashes;
@@ -52,6 +53,7 @@ public final class NodeServer implements AutoCloseable {
    */
   public NodeServer(
       ClusterConfig cluster,
+      KnownViews views,
       TlsIdentity identity,
       RevokedClients revoked,
       String host,
@@ -81,7 +83,7 @@ public final class NodeServer implements AutoCloseable {
                     .addMethod(NEWEST_RULES, answering(any -> new byte[] {RulesVersion.NEWEST}))
                     .build());
     if (cluster.tls()) {
-      builder.sslContext(ClusterTls.server(cluster, identity, revoked));
+      builder.sslContext(ClusterTls.server(cluster, views, identity, revoked));
     }
     server = GrpcServer.start(builder);
   }

@@ -29,7 +29,7 @@ class ViewPlanTest {
     TreeMap<Integer, Directory.Node> nodes = new TreeMap<>();
     for (int id = 0; id < roles.length; id++) {
       Bytes key = new Bytes(new byte[] {(byte) id});
-      nodes.put(id, new Directory.Node(new View.Member(id, 1), key, roles[id], 0, null));
+      nodes.put(id, new Directory.Node(new View.Member(id, 1), key, roles[id], 0, null, null));
     }
     return new Directory(nodes, List.of(), new TreeMap<>(), new TreeSet<>());
   }

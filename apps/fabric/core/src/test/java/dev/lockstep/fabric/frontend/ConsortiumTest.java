@@ -1,10 +1,16 @@
 package dev.lockstep.fabric.frontend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.api.InvocationException;
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Durability;
+import dev.lockstep.config.KnownViews;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.fabric.admin.AdminClient;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.consortium.Outcome;
@@ -17,12 +23,14 @@ import dev.lockstep.fabric.folder.Operator;
 import dev.lockstep.fabric.folder.Processes;
 import dev.lockstep.fabric.folder.PublicFiles;
 import dev.lockstep.fabric.ledger.Ledger;
+import dev.lockstep.fabric.node.Commands;
 import dev.lockstep.fabric.node.RetiredNode;
 import dev.lockstep.fabric.sample.TestOrganizations;
 import dev.lockstep.testsupport.Await;
 import io.grpc.ManagedChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -102,11 +110,17 @@ class ConsortiumTest {
     Outcome last = null;
     for (int approver : approvers) {
       try (Operator operator = new Operator(FabricFolder.open(folder(approver)))) {
-        last = operator.approve(new Proposal.ChangeNodes(card.joiner(), old));
+        last =
+            operator.approve(
+                new Proposal.ChangeNodes(
+                    card.joiner(FabricFolder.open(folder(approver)).cluster().view()), old));
       }
     }
     assertThat(last.kind()).isEqualTo(Outcome.Kind.DONE);
     Path invitation = temp.resolve("invitation-" + id);
+    Await.until(
+        "its organisation is admitted",
+        () -> PublicFiles.canInvite(FabricFolder.open(folder(3)), card));
     PublicFiles.invite(FabricFolder.open(folder(3)), card, invitation);
     PublicFiles.install(folder(id), invitation);
     peer.awaitTraffic();
@@ -134,6 +148,26 @@ class ConsortiumTest {
       update(connection, organizations.update(peer.config(), next, approvers));
     }
     assertThat(directory().members()).extracting(Directory.Node::id).isEqualTo(next);
+    Await.until(
+        "the organisation of node " + old + " has left",
+        () ->
+            FabricFolder.open(folder(3))
+                .cluster()
+                .view()
+                .access()
+                .orElseThrow()
+                .ownerOf(old)
+                .isEmpty());
+    ClientCredentials former = ClientCredentials.load(folder(old).resolve("client"));
+    ClusterDirectory group = FabricFolder.open(folder(3)).cluster();
+    try (ServiceProxy proxy =
+        ServiceProxy.builder(group.cluster(), former)
+            .views(KnownViews.of(group.views().chain()))
+            .build()) {
+      assertThatThrownBy(
+              () -> proxy.withTimeout(Duration.ofSeconds(2)).invokeUnordered(Commands.heights()))
+          .isInstanceOf(InvocationException.class);
+    }
   }
 
   @Test

@@ -136,7 +136,7 @@ class ProposalTest extends ProposingNodes {
           (byte) random.nextInt();
       Proposal damaged;
       try {
-        damaged = Proposal.decode(bytes);
+        damaged = Proposal.decode(bytes, true, true);
       } catch (dev.lockstep.services.command.RefusedException e) {
         continue;
       }

@@ -7,6 +7,7 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Contact;
+import dev.lockstep.crypto.ClientAuthority;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.crypto.ReplicaSigner;
 import dev.lockstep.fabric.RulesVersion;
@@ -27,6 +28,7 @@ import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.sample.TestOrganizations;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.view.Organisation;
 import dev.lockstep.protocol.view.View;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -46,6 +48,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One ordering service, and the keys of the nodes that make proposals to it. */
 abstract class ProposingNodes {
+  private static final Organisation.Authority JOINERS =
+      ClientAuthority.inView(ClientAuthority.generate("node-4").certificate());
   static final Digest CLUSTER = Digest.hash(new byte[] {1});
   static final List<Integer> FOUNDERS = List.of(0, 1, 2, 3);
   static final List<ReplicaCredentials> KEYS = ClusterKeys.generate(5).replicas();
@@ -73,7 +77,7 @@ abstract class ProposingNodes {
     FOUNDERS.forEach(id -> keys.put(id, key(id)));
     return new OrderingService(
         Map.of(),
-        new Founders(CLUSTER, keys, replaceable),
+        new Founders(CLUSTER, keys, replaceable, true),
         restores,
         new OrderingService.Listener() {
           @Override
@@ -195,7 +199,7 @@ abstract class ProposingNodes {
 
   Proposal joining(int leaving) throws Exception {
     return new Proposal.ChangeNodes(
-        new Proposal.Joiner(contact(4), record(4, organizations.orderer(4))), leaving);
+        new Proposal.Joiner(contact(4), record(4, organizations.orderer(4)), JOINERS), leaving);
   }
 
   List<Role> roles() throws Exception {

@@ -66,7 +66,7 @@ class RegisteredNodesTest {
       all.put(
           id,
           new Directory.Node(
-              CLUSTER.view().anyOrNull(id), key(id), Directory.Role.MEMBER, 1, record));
+              CLUSTER.view().anyOrNull(id), key(id), Directory.Role.MEMBER, 1, record, null));
     }
     return new Directory(all, List.of(), new TreeMap<>(), new TreeSet<>());
   }
@@ -94,7 +94,8 @@ class RegisteredNodesTest {
       ClusterConfig.Member member =
           new ClusterConfig.Member(
               id, "localhost", 1, 2, 1, keys.tlsPin(), keys.signingPublicKey());
-      all.put(id, new Directory.Node(Contact.toView(member), key(id % 4), roles[id], 1, record));
+      all.put(
+          id, new Directory.Node(Contact.toView(member), key(id % 4), roles[id], 1, record, null));
     }
     links.update(new Directory(all, List.of(), new TreeMap<>(), new TreeSet<>()));
     return links.nodes();
