@@ -14,7 +14,9 @@ public class InvocationException extends RuntimeException {
     MAY_EXECUTE,
     /** May have been executed before its session ended, but will not be from here on. */
     MAY_HAVE_EXECUTED,
-    /** Not sent, because too much is in flight: try again when earlier calls are done. */
+    /**
+     * Not executed, because too much is in flight, here or in the group: try again after a pause.
+     */
     BUSY,
     /** Not executed: a quorum of replicas, or the client itself, refuses operations like this. */
     REFUSED

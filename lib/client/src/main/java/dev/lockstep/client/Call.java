@@ -190,7 +190,8 @@ final class Call extends Invocation {
                   + " will not be from now on");
       case BUSY ->
           new InvocationException(
-              Outcome.BUSY, "too much is in flight; the operation was not sent");
+              Outcome.BUSY,
+              "the replicas have no room for more requests; the operation was not executed");
       case REFUSED ->
           session
               .proxy()

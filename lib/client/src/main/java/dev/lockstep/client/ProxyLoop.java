@@ -77,6 +77,7 @@ final class ProxyLoop implements ClientActions, LinkHandler, ContactClient.Host 
   private ContactClient contacts;
 
   private final Set<Long> handles = new HashSet<>();
+  private final Set<Integer> connected = new HashSet<>();
   private final Set<Long> lost = new HashSet<>();
   private final Set<Long> refused = new HashSet<>();
   private boolean inBundle;
@@ -350,6 +351,7 @@ final class ProxyLoop implements ClientActions, LinkHandler, ContactClient.Host 
   @Override
   public void onConnected(int replica) {
     LOG.debug("connected to replica {}", replica);
+    connected.add(replica);
     guarded(
         () -> {
           enter();
@@ -362,6 +364,7 @@ final class ProxyLoop implements ClientActions, LinkHandler, ContactClient.Host 
   @Override
   public void onDisconnected(int replica) {
     LOG.debug("lost the connection to replica {}", replica);
+    connected.remove(replica);
     guarded(
         () -> {
           enter();
@@ -370,6 +373,11 @@ final class ProxyLoop implements ClientActions, LinkHandler, ContactClient.Host 
     if (group.view().managers().needed() > 0) {
       look(); // perhaps it was removed, and the others know who came in its place
     }
+  }
+
+  @Override
+  public boolean isConnected(int replica) {
+    return connected.contains(replica);
   }
 
   @Override

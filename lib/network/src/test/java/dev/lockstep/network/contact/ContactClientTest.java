@@ -60,7 +60,7 @@ class ContactClientTest implements ContactClient.Host {
               if (method.getName().equals("send")) {
                 sentDirectly.add((Message.ClientRequest) arguments[1]);
               }
-              return null;
+              return method.getName().equals("isConnected") ? true : null;
             });
   }
 

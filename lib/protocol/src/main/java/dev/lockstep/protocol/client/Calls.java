@@ -342,6 +342,20 @@ final class Calls {
     return isStuck;
   }
 
+  /**
+   * A member has no room for a request. Once a quorum says so, sending it again would feed the
+   * overload, so its caller gets it back. Others may have taken it, so only the fence ends it.
+   *
+   * @return whether its session is to be closed
+   */
+  boolean onNoRoom(Pending pending, int member) {
+    pending.withoutRoom |= 1L << member;
+    boolean isCrowdedOut =
+        pending.kind == Request.Kind.ORDERED && sender.quorums().isVoteQuorum(pending.withoutRoom);
+    pending.crowdedOut |= isCrowdedOut;
+    return isCrowdedOut;
+  }
+
   /** The group does not close the session either: there will be nothing more to know. */
   void onNoFence(Session session) {
     session.outstanding.values().forEach(this::endRefused);
@@ -411,7 +425,8 @@ final class Calls {
       return ClientResult.of(Status.LOST);
     }
     if (sequence > opened.closedLastExecuted()) {
-      return ClientResult.of(pending.refused ? Status.REFUSED : Status.NOT_EXECUTED);
+      Status unrefused = pending.crowdedOut ? Status.BUSY : Status.NOT_EXECUTED;
+      return ClientResult.of(pending.refused ? Status.REFUSED : unrefused);
     }
     OpenedResult.Held held = opened.heldOrNull(sequence);
     if (held != null && !held.request().equals(pending.request.digest())) {

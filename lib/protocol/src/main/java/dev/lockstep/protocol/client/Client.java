@@ -9,6 +9,7 @@ import dev.lockstep.protocol.message.FullDisk;
 import dev.lockstep.protocol.message.LatencyReport;
 import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.NoRoom;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.SkippedPushes;
@@ -424,7 +425,8 @@ public final class Client {
     sender.widen(pending);
     if (reply.outcome() == Outcome.BUSY) {
       sender.onBusy(pending, position); // and no vote
-      if (FullDisk.isSaid(reply) && calls.onFullDisk(pending, position)) {
+      if ((FullDisk.isSaid(reply) && calls.onFullDisk(pending, position))
+          || (NoRoom.isSaid(reply) && calls.onNoRoom(pending, position))) {
         sessions.reopen(pending.session.handle);
       }
       return;

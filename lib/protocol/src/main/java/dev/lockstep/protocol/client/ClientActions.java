@@ -24,6 +24,13 @@ public interface ClientActions {
     MALFORMED
   }
 
+  /**
+   * Whether there is a channel to the replica now. {@link Client#onReconnect} follows a new one.
+   */
+  default boolean isConnected(int replica) {
+    return true;
+  }
+
   /** Send to one replica. May be lost at a reconnect. */
   void send(int replica, Message.ClientRequest message);
 

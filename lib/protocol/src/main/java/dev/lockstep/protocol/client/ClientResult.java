@@ -38,7 +38,8 @@ public record ClientResult(Status status, Bytes value, boolean isWorthReadingAga
      */
     NOT_EXECUTED,
     /**
-     * Not taken, for want of room; nothing was sent. To be tried again when other calls are done.
+     * Not executed, and never will be, for want of room in this client or in a quorum of replicas.
+     * To be tried again later.
      */
     BUSY,
     /**

@@ -99,6 +99,15 @@ final class Pending {
   /** The members that had no space for it, as a mask. */
   long fullDisks;
 
+  /** The members that had no room for its last copy, as a mask. */
+  long withoutRoom;
+
+  /** A quorum had no room for it, so its caller hears BUSY unless the fence says otherwise. */
+  boolean crowdedOut;
+
+  /** It is due to all members, once the client has links to enough of them. */
+  boolean awaitsLinks;
+
   /** A BUSY has delayed the next retry already. */
   boolean delayed;
 

@@ -27,7 +27,11 @@ import java.util.Set;
  */
 final class RequestSender {
 
+  /** A request waits one more interval for each so many bytes, before it is sent again. */
+  private static final int BYTES_PER_INTERVAL = 8 << 10;
+
   private final ClientConfig config;
+  private final ProgressRule progress;
   private final QuorumRule rule;
   private final Signer signer;
   private final ClientActions actions;
@@ -77,6 +81,7 @@ final class RequestSender {
       ClientActions actions) {
     this.config = config;
     this.rule = rule;
+    this.progress = progress;
     this.signer = signer;
     this.actions = actions;
     readTimes = new ReadTimes(config.timing(), progress);
@@ -222,11 +227,35 @@ final class RequestSender {
             && !actions.needsQuorum(pending.callId);
     pending.alone = pending.takesLease ? lease.holder(now) : KnownLease.NOBODY;
     pending.launchedAt = now;
-    pending.intervalMicros = config.timing().retransmitMicros();
+    pending.intervalMicros = firstInterval(pending.request);
     if (isSigned(view) && pending.kind != Request.Kind.UNORDERED) {
       unsigned.add(pending);
     }
     sendToAll(pending);
+  }
+
+  /** A long request may wait unread at a busy replica, and a copy would only wait behind it. */
+  private long firstInterval(Request request) {
+    long interval = config.timing().retransmitMicros();
+    long times = 1 + request.operation().length() / BYTES_PER_INTERVAL;
+    long cap = config.timing().retransmitCapMicros();
+    return interval > cap / times ? cap : interval * times;
+  }
+
+  /** Up to a quarter of the interval, so that clients which failed together do not retry as one. */
+  private long jitter(Pending pending) {
+    return pending.intervalMicros > firstInterval(pending.request)
+        ? Math.floorMod(config.derived("LOCKSTEP-JITTER", now), pending.intervalMicros / 4 + 1)
+        : 0;
+  }
+
+  /** Whether it has to wait for more links (RULES 13). A read holds nobody up. */
+  private boolean lacksLinks(Pending pending) {
+    long linked = 0;
+    for (int member = 0; member < view.size(); member++) {
+      linked |= actions.isConnected(view.members().get(member).replica()) ? 1L << member : 0;
+    }
+    return pending.kind != Request.Kind.UNORDERED && !progress.maySend(quorums, linked);
   }
 
   /** Signs what was launched since the last time, and sends it. */
@@ -336,13 +365,18 @@ final class RequestSender {
     pending.askedForWhole = false;
     pending.askAt = Long.MAX_VALUE;
     pending.delayed = false;
-    pending.sendAt = after(pending.intervalMicros);
+    pending.withoutRoom = 0;
+    pending.sendAt = after(pending.intervalMicros - jitter(pending));
     schedule(pending);
     broadcast(pending);
   }
 
   private void broadcast(Pending pending) {
     if (isHeldBack(pending)) {
+      return;
+    }
+    pending.awaitsLinks = lacksLinks(pending);
+    if (pending.awaitsLinks) {
       return;
     }
     Message.ClientRequest message = message(pending);
@@ -446,9 +480,14 @@ final class RequestSender {
     for (Pending pending : underWay.values()) {
       // The replier may have sent only a digest, and lost the question for the whole result.
       boolean isAwaited = !pending.ballot.has(member) || member == pending.replier % view.size();
-      if (isAwaited && !isHeldBack(pending)) {
+      if (pending.awaitsLinks) {
+        broadcast(pending);
+      } else if (isAwaited && !isHeldBack(pending)) {
         pending.resent = true;
-        actions.send(replica, message(pending));
+        pending.awaitsLinks = lacksLinks(pending);
+        if (!pending.awaitsLinks) {
+          actions.send(replica, message(pending));
+        }
       }
     }
   }

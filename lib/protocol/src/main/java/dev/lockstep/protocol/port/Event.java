@@ -61,5 +61,11 @@ public enum Event {
   /** A change of leader waits for a lease that this replica may have granted. */
   WAITED_FOR_LEASE,
   /** A peer has shown this replica a word of its own that its data lacks. */
-  OLD_COPY
+  OLD_COPY,
+  /** A request was answered BUSY, because those of all clients together fill their room. */
+  REQUESTS_FULL,
+  /** An OPEN met a limit on sessions. It ended an idle session, or was refused. */
+  SESSIONS_FULL,
+  /** A waiting request was dropped, because its client has gone. */
+  ABANDONED_REQUEST
 }

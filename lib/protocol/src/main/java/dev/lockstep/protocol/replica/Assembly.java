@@ -5,6 +5,7 @@ import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.replica.admission.Admission;
+import dev.lockstep.protocol.replica.admission.Backlog;
 import dev.lockstep.protocol.replica.admission.LateBodies;
 import dev.lockstep.protocol.replica.admission.LostRequests;
 import dev.lockstep.protocol.replica.admission.Pushes;
@@ -108,6 +109,7 @@ final class Assembly extends AllFacts {
   final LostRequests lost;
   final ReadBarrier readBarrier;
   final Admission admission;
+  final Backlog backlog;
   final LateBodies lateBodies;
   final ValueFetcher valueFetcher;
   final Voter voter;
@@ -245,6 +247,9 @@ final class Assembly extends AllFacts {
     transfer = transfer();
     stallCheckpoints = stallCheckpoints();
     admission = admission();
+    backlog =
+        new Backlog(
+            clock, out, window, regency, timeouts, pool, config.requestBudgets().backlogBytes());
     lateBodies = new LateBodies(clock, window, timeouts, pool, carrier);
     valueFetcher = valueFetcher();
     voter = voter();

@@ -77,6 +77,7 @@ final class Schedule {
         EARLY_TIMEOUTS * parts.timeouts.base(),
         VOUCHED_TIMEOUTS * parts.timeouts.longest(),
         parts.lost);
+    parts.backlog.dropAbandoned();
     parts.proposer.watchFillers();
     parts.instanceWatch.onTime();
     parts.deadlineWatch.onTime();

@@ -134,6 +134,11 @@ public interface DeliveryRule {
     return true;
   }
 
+  /** Whether an idle session ends when a new one needs its room (RULES 9, F117). */
+  default boolean endsIdleSessions(View view) {
+    return GroupRule.IDLE_SESSIONS_GIVE_WAY.holdsIn(view);
+  }
+
   /** Whether so many sessions or OPENs leave room only for clients that have few. */
   default boolean isCrowded(int taken, int limit) {
     return taken >= limit - limit / 10;

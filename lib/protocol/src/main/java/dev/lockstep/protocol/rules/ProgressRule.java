@@ -1,6 +1,8 @@
 package dev.lockstep.protocol.rules;
 
 import dev.lockstep.protocol.view.GroupRule;
+import dev.lockstep.protocol.view.Policy;
+import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
 import org.jspecify.annotations.NullMarked;
 
@@ -207,5 +209,15 @@ public interface ProgressRule {
    */
   default long graceAfterTransfer(long duration) {
     return 2 * duration;
+  }
+
+  /**
+   * Whether a client with links to these members sends a request that is to be ordered. With fewer
+   * it can get no answer, and the leader's proposal would wait for the others (trace F118).
+   */
+  default boolean maySend(QuorumSystem quorums, long linked) {
+    return quorums.isVoteQuorum(linked)
+        || (quorums.view().limits().policy().replies() != Policy.Replies.QUORUM
+            && quorums.hasOneCorrect(linked));
   }
 }

@@ -40,4 +40,17 @@ public interface RequestRule {
   default boolean isLeaderLost(VoteSet withoutLink) {
     return withoutLink.isInstall();
   }
+
+  /** Whether the requests of all clients together have a bound (RULES 65). */
+  default boolean boundsAllClients() {
+    return true;
+  }
+
+  /**
+   * Whether a request that its client sent stays authentic when there is no room for it. The leader
+   * may have had room (F119).
+   */
+  default boolean remembersUnheld() {
+    return true;
+  }
 }

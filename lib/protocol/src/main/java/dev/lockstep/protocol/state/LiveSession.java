@@ -29,6 +29,9 @@ final class LiveSession {
 
   final Line.Place<LiveSession> placeWithMore = new Line.Place<>(this);
 
+  /** Among those of its client. */
+  final Line.Place<LiveSession> placeOfClient = new Line.Place<>(this);
+
   /** When something of it was delivered last, in session time. */
   private long activityMicros;
 

@@ -25,7 +25,8 @@ final class LiveSessions {
   /** Those of which more than the last request is remembered, in the same order. */
   private final Line<LiveSession> withMore = new Line<>();
 
-  private final Map<ClientId, Integer> countByClient = new HashMap<>();
+  /** Those of each client, in the same order. */
+  private final Map<ClientId, Line<LiveSession>> byClient = new HashMap<>();
 
   /** Digests that are remembered in all. */
   private long remembered;
@@ -53,13 +54,23 @@ final class LiveSessions {
   }
 
   int count(ClientId client) {
-    return countByClient.getOrDefault(client, 0);
+    Line<LiveSession> own = byClient.get(client);
+    return own == null ? 0 : own.size();
+  }
+
+  LiveSession longestIdleOrNull() {
+    return longestIdleFirst.firstOrNull();
+  }
+
+  LiveSession longestIdleOrNull(ClientId client) {
+    Line<LiveSession> own = byClient.get(client);
+    return own == null ? null : own.firstOrNull();
   }
 
   /** A session that is new, and used now. */
   void add(LiveSession session) {
     byId.put(session.id, session);
-    countByClient.merge(session.client, 1, Integer::sum);
+    byClient.computeIfAbsent(session.client, any -> new Line<>());
     remembered += session.executed.count();
     moveToEnd(session);
   }
@@ -80,6 +91,7 @@ final class LiveSessions {
 
   private void moveToEnd(LiveSession session) {
     longestIdleFirst.moveToEnd(session.place);
+    byClient.get(session.client).moveToEnd(session.placeOfClient);
     if (session.executed.count() > 1) {
       withMore.moveToEnd(session.placeWithMore);
     }
@@ -91,8 +103,11 @@ final class LiveSessions {
     longestIdleFirst.remove(session.place);
     withMore.remove(session.placeWithMore);
     remembered -= session.executed.count();
-    countByClient.computeIfPresent(
-        session.client, (client, count) -> count == 1 ? null : count - 1);
+    Line<LiveSession> own = byClient.get(session.client);
+    own.remove(session.placeOfClient);
+    if (own.isEmpty()) {
+      byClient.remove(session.client);
+    }
   }
 
   /** Ends those that were used last before this moment; returns their ids, longest idle first. */
@@ -129,7 +144,7 @@ final class LiveSessions {
     byId.clear();
     longestIdleFirst.clear();
     withMore.clear();
-    countByClient.clear();
+    byClient.clear();
     remembered = 0;
   }
 }

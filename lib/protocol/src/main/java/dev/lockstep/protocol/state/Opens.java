@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /**
  * The OPENs that took effect and whose deadline has not passed, by identity and nonce (RULES 9). An
@@ -28,6 +29,18 @@ final class Opens<T> {
           Comparator.<Entry<T>>comparingLong(Entry::deadlineMicros)
               .thenComparing(entry -> entry.key.client)
               .thenComparingLong(entry -> entry.key.nonce));
+
+  private final TreeSet<Entry<T>> oldestFirst;
+
+  /**
+   * @param session gives the id of the session that one has opened, which is its position
+   */
+  Opens(ToLongFunction<T> session) {
+    oldestFirst =
+        new TreeSet<>(
+            Comparator.<Entry<T>>comparingLong(entry -> session.applyAsLong(entry.value))
+                .thenComparing(byDeadline.comparator()));
+  }
 
   /** The order of {@link #entries}. */
   int compare(Entry<T> one, Entry<T> other) {
@@ -60,6 +73,7 @@ final class Opens<T> {
     Entry<T> known = byKey.get(new Key(client, nonce));
     if (known.deadlineMicros < deadlineMicros) {
       byDeadline.remove(known);
+      oldestFirst.remove(known);
       store(new Entry<>(known.key, deadlineMicros, known.value));
     }
   }
@@ -67,6 +81,7 @@ final class Opens<T> {
   private void store(Entry<T> entry) {
     byKey.put(entry.key, entry);
     byDeadline.add(entry);
+    oldestFirst.add(entry);
   }
 
   /** Forgets those whose deadline is past, or beyond the bound because the time was set back. */
@@ -79,8 +94,16 @@ final class Opens<T> {
     }
   }
 
+  /** Forgets the one that was ordered first, if there are more than so many. */
+  void keepAtMost(int most, Consumer<T> forgotten) {
+    if (count() > most) {
+      forgotten.accept(remove(oldestFirst.first()));
+    }
+  }
+
   private T remove(Entry<T> entry) {
     byDeadline.remove(entry);
+    oldestFirst.remove(entry);
     byKey.remove(entry.key);
     countByClient.computeIfPresent(
         entry.key.client, (client, count) -> count == 1 ? null : count - 1);
@@ -90,6 +113,7 @@ final class Opens<T> {
   void clear() {
     byKey.clear();
     byDeadline.clear();
+    oldestFirst.clear();
     countByClient.clear();
   }
 

@@ -53,7 +53,7 @@ public final class ReplyCache implements ReplicatedPart {
 
   private final Limits limits;
   private final SessionMap<Session> sessions = new SessionMap<>();
-  private final Opens<Opened> opens = new Opens<>();
+  private final Opens<Opened> opens = new Opens<>(Opened::session);
 
   /** Everything that is held, in the order of positions. */
   private final Line<HeldReply> byPosition = new Line<>();
@@ -167,6 +167,7 @@ public final class ReplyCache implements ReplicatedPart {
     Opened fresh = new Opened(effect.session(), effect.closedLastExecuted(), lastInstance, full);
     Message.Reply reply = reply(viewId, reference, fresh);
     opens.add(reference.client(), open.nonce(), open.deadlineMicros(), fresh);
+    opens.keepAtMost(limits.sessions(), oldest -> release(oldest.full));
     Recent<HeldReply> replies = new Recent<>(limits.sessionWindow());
     sessions.put(effect.session(), new Session(effect.session(), reference.client(), replies));
     if (full != null) {

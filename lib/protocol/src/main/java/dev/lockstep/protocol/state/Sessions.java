@@ -30,12 +30,17 @@ import java.util.Map;
  * identity, with the digests of {@code limits.sessionWindow} requests each, and fewer when there
  * are many ({@link LiveSessions}); and as many OPENs that are remembered until their deadline, in
  * total and for one identity. When nine tenths of either are taken, an identity that has {@value
- * #FEW} gets no more. An OPEN that would exceed one of them is REFUSED; a live session is never
- * evicted. A session that the OPEN closes makes room for it.
+ * #FEW} gets no more. A session that the OPEN closes makes room for it, or else an idle one does.
+ * Under earlier rules a live session is never evicted. An OPEN without room is REFUSED.
  */
 public final class Sessions implements ReplicatedPart {
   /** What an identity may have when room is scarce. */
   static final int FEW = 16;
+
+  /**
+   * An identity's session gives way to another of its own after so long, by the sessions' clock.
+   */
+  static final long IDLE_MICROS = 5_000_000;
 
   private final Limits limits;
   private final DeliveryRule rule;
@@ -44,12 +49,15 @@ public final class Sessions implements ReplicatedPart {
   private DeliveryRule limiting;
 
   private final LiveSessions sessions;
-  private final Opens<Long> opens = new Opens<>();
+  private final Opens<Long> opens = new Opens<>(Long::longValue);
   private long lastInstance;
   private final GroupTime time;
 
   /** The clock by which sessions expire: ordered time without its leaps (RULES 9, F12). */
   private long sessionTimeMicros;
+
+  /** Not replicated state. */
+  private long shortages;
 
   private final Map<Request.Kind, SystemOperation> operations = new EnumMap<>(Request.Kind.class);
 
@@ -216,7 +224,8 @@ public final class Sessions implements ReplicatedPart {
     if (closing != null && !closing.client.equals(client)) {
       closing = null;
     }
-    if (!hasRoom(client, closing == null ? 0 : 1)) {
+    if (!makeRoom(client, closing != null, ended)) {
+      shortages++;
       return Effects.Effect.of(index, reference, Verdict.REFUSED);
     }
     long closed = 0;
@@ -236,24 +245,47 @@ public final class Sessions implements ReplicatedPart {
             sessionTimeMicros,
             new Recent<>(limits.sessionWindow())));
     opens.add(client, open.nonce(), open.deadlineMicros(), id);
+    opens.keepAtMost(limits.sessions(), session -> {});
     return new Effects.Effect(
         index, reference, Verdict.OPENED, id, closed, closedLastExecuted, open, null);
   }
 
-  private boolean hasRoom(ClientId client, int closing) {
-    int own = sessions.count(client);
+  /** Whether the client may have another session. That may end an idle one. */
+  private boolean makeRoom(ClientId client, boolean closesOne, List<Long> ended) {
+    View view = time.viewAt(lastInstance);
+    boolean evicts = view != null && rule.endsIdleSessions(view);
+    if (!isWithinShare(opens.count(), opens.count(client))
+        || (!evicts && opens.count() >= limits.sessions())) {
+      return false;
+    }
+    boolean isWithinShare = isWithinShare(sessions.count(), sessions.count(client));
     // Who closes one for it makes nothing scarcer.
-    return (closing > 0 || hasRoom(sessions.count(), own))
-        && hasRoom(opens.count(), opens.count(client));
+    if (closesOne || (isWithinShare && sessions.count() < limits.sessions())) {
+      return true;
+    }
+    LiveSession idle =
+        isWithinShare ? sessions.longestIdleOrNull() : sessions.longestIdleOrNull(client);
+    if (!evicts || (!isWithinShare && sessionTimeMicros - idle.activityMicros() < IDLE_MICROS)) {
+      return false;
+    }
+    shortages++;
+    sessions.remove(idle);
+    ended.add(idle.id);
+    return true;
   }
 
   /** The last tenth is for those who have few: else some who open many would shut out the rest. */
-  private boolean hasRoom(int total, int own) {
+  private boolean isWithinShare(int total, int own) {
     boolean crowded = limiting.isCrowded(total, limits.sessions());
-    return total < limits.sessions() && own < limits.sessionsPerClient() && (!crowded || own < FEW);
+    return own < limits.sessionsPerClient() && (!crowded || own < FEW);
   }
 
   // ---- questions ----------------------------------------------------------------------------
+
+  /** How many OPENs this object has refused for lack of room, or has ended a session for. */
+  public long shortages() {
+    return shortages;
+  }
 
   /** What the request is at the delivered state. */
   public Standing standing(Request request) {

@@ -47,7 +47,10 @@ public enum GroupRule {
   /** A session has its client's endorsement, and a view can have an {@link Access}. */
   ORGANISATIONS(5),
   /** A view says when it was decided, and who approved it. */
-  RECORDED_APPROVALS(5);
+  RECORDED_APPROVALS(5),
+
+  /** An idle session ends when a new one needs its room. */
+  IDLE_SESSIONS_GIVE_WAY(5);
 
   private final int since;
 

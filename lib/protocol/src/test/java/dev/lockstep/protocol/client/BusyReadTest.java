@@ -35,7 +35,7 @@ class BusyReadTest {
     assertThat(sentUntil(199)).isEmpty();
     assertThat(sentUntil(200)).containsExactly(Request.Kind.UNORDERED);
     harness.plainFrom(List.of(2, 3), read, Outcome.BUSY);
-    assertThat(sentUntil(599)).isEmpty();
+    assertThat(sentUntil(549)).isEmpty();
     assertThat(sentUntil(600)).containsExactly(Request.Kind.UNORDERED);
     harness.executedFrom(List.of(0, 1, 2), read, "x");
     assertThat(harness.value(1)).isEqualTo("x");

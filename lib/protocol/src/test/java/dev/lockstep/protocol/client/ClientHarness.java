@@ -16,9 +16,11 @@ import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.View;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /** A client under test, what it did, and replies in the words of the rules. */
@@ -39,6 +41,10 @@ final class ClientHarness implements ClientActions {
   }
 
   final Client client;
+
+  /** Replicas to which there is no link. */
+  final Set<Integer> unlinked = new HashSet<>();
+
   final List<Sent> sent = new ArrayList<>();
   final Map<Long, ClientResult> results = new LinkedHashMap<>();
   final List<String> events = new ArrayList<>();
@@ -290,5 +296,10 @@ final class ClientHarness implements ClientActions {
   @Override
   public void ignored(int replica, Ignored reason) {
     ignored.add(reason);
+  }
+
+  @Override
+  public boolean isConnected(int replica) {
+    return !unlinked.contains(replica);
   }
 }

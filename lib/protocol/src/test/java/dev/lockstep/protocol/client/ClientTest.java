@@ -22,6 +22,7 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.view.View;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -348,21 +349,19 @@ class ClientTest {
     void retriesDoubleUpToTheCapAndNameOthers() {
       harness.invoke(1);
       int first = harness.repliers().get(0);
-      harness.clear();
-      // 100, then 200, 400, 400 later.
-      for (long due : List.of(100L, 300L, 700L)) {
+      List<Integer> named = new ArrayList<>();
+      // 100, then 200, 400, 400 later, less the jitter.
+      for (long interval : List.of(100L, 200L, 400L, 400L)) {
+        harness.clear();
+        long due = Math.floorDiv(harness.client.nextDeadline() - 1, ClientHarness.MILLI) + 1;
+        assertThat(due - harness.now / ClientHarness.MILLI).isBetween(interval * 3 / 4, interval);
         harness.at(due - 1);
         assertThat(harness.sent).isEmpty();
-        assertThat(harness.client.nextDeadline()).isEqualTo(due * ClientHarness.MILLI);
         harness.at(due);
         assertThat(harness.receivers()).containsExactlyElementsOf(ALL);
-        assertThat(harness.repliers()).hasSize(1).doesNotContain(first);
-        harness.clear();
+        named.addAll(harness.repliers());
       }
-      harness.at(1099);
-      assertThat(harness.sent).isEmpty();
-      harness.at(1100);
-      assertThat(harness.repliers()).containsExactly(first);
+      assertThat(named).containsExactlyInAnyOrderElementsOf(ALL).endsWith(first);
     }
 
     @Test

@@ -39,8 +39,9 @@ class RequestSenderTest {
     for (int retry = 0; retry < intervals.length; retry++) {
       assertThat(repliers()).containsExactly(retry % 4);
       assertThat(parts.receivers()).containsExactly(0, 1, 2, 3);
-      at += intervals[retry];
-      assertThat(sender.nextDeadline()).isEqualTo(at * ClientHarness.MILLI);
+      long due = Math.floorDiv(sender.nextDeadline() - 1, ClientHarness.MILLI) + 1;
+      assertThat(due - at).isBetween(intervals[retry] * 3 / 4, intervals[retry]);
+      at = due;
       parts.at(at - 1);
       assertThat(sender.dueOrNull()).isNull();
       parts.at(at);
@@ -103,9 +104,10 @@ class RequestSenderTest {
     assertThat(sender.nextDeadline()).isEqualTo(200 * ClientHarness.MILLI);
     parts.at(200);
     sender.retransmit(pending);
-    assertThat(sender.nextDeadline()).isEqualTo(400 * ClientHarness.MILLI);
+    long due = sender.nextDeadline();
+    assertThat(due).isBetween(350 * ClientHarness.MILLI, 400 * ClientHarness.MILLI);
     sender.delay(pending);
-    assertThat(sender.nextDeadline()).isEqualTo(600 * ClientHarness.MILLI);
+    assertThat(sender.nextDeadline()).isEqualTo(due + 200 * ClientHarness.MILLI);
   }
 
   @Test

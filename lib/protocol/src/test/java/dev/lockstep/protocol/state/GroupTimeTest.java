@@ -150,7 +150,7 @@ class GroupTimeTest {
 
   @Test
   void opensOfAWrongDateTakeNoRoomAfterTheCorrection() {
-    Opens<String> opens = new Opens<>();
+    Opens<String> opens = new Opens<>(String::length);
     ClientId client = new ClientId(0, 1);
     opens.add(client, 1, NOON + YEAR, "wrong");
     opens.add(client, 2, NOON + HOUR, "right");

@@ -5,6 +5,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.NoRoom;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
@@ -141,6 +142,12 @@ public final class Replies implements ViewListener {
   public void refuse(Request request, int replier, Outcome outcome) {
     Digest digest = ResultDigest.of(outcome, Bytes.EMPTY);
     answer(request.client(), replier, reply(viewNow(), request, outcome, digest, Bytes.EMPTY));
+  }
+
+  /** Answers a request for which the other clients leave no room. */
+  void refuseForRoom(Request request) {
+    Digest digest = ResultDigest.of(Outcome.BUSY, Bytes.EMPTY);
+    answer(request.client(), self, reply(viewNow(), request, Outcome.BUSY, digest, NoRoom.REASON));
   }
 
   /**

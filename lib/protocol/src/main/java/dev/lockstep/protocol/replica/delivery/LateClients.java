@@ -48,8 +48,10 @@ final class LateClients {
     if (heldUp <= 0) {
       return;
     }
-    for (ClientId client : slot.proposal.late.getOrDefault(slot.proposal.awaited, Set.of())) {
-      if (pool.greylisting().heldUp(client, heldUp, now)) {
+    Set<ClientId> clients = slot.proposal.late.getOrDefault(slot.proposal.awaited, Set.of());
+    for (ClientId client : clients) {
+      // They share the time: when many are late at once, the member is more likely the cause.
+      if (pool.greylisting().heldUp(client, heldUp / clients.size(), now)) {
         out.count(Event.LATE_CLIENT);
       }
     }

@@ -68,6 +68,7 @@ public final class Timeouts {
   private final RecentPeak roundTrip;
   private final RecentPeak disk;
   private final RecentPeak service;
+  private final RecentPeak load;
   private final Distances distances = new Distances();
   private long usual;
   private boolean leaderLost;
@@ -83,6 +84,7 @@ public final class Timeouts {
     roundTrip = new RecentPeak(clock, HALVED_MICROS);
     disk = new RecentPeak(clock, HALVED_MICROS);
     service = new RecentPeak(clock, HALVED_MICROS);
+    load = new RecentPeak(clock, HALVED_MICROS);
     this.clock = clock;
     this.baseMicros = baseMicros;
     this.maxDoublings = maxDoublings;
@@ -162,7 +164,7 @@ public final class Timeouts {
 
   private long slowness() {
     long round = waited.micros();
-    long known = slowest.micros();
+    long known = Math.max(slowest.micros(), load.micros());
     if (round <= known) {
       return known;
     }
@@ -189,6 +191,26 @@ public final class Timeouts {
    */
   public void onWaited(long micros) {
     waited.add(counted(micros));
+  }
+
+  /** Requests waited so long in this replica before the core got them. */
+  public void onIntake(long micros) {
+    load.add(counted(micros));
+  }
+
+  /** More work waits than the group can order: the timeout is as long as slowness can make it. */
+  public void onOverload() {
+    load.add(counted(Long.MAX_VALUE));
+  }
+
+  /** By how much its clients' load may delay a message here, in microseconds. */
+  public long load() {
+    return load.micros();
+  }
+
+  /** How long a member that shares this load may seem absent, in microseconds. */
+  public long silenceUnderLoad() {
+    return PER_ROUND * load.micros();
   }
 
   /** A quorum took so long to answer a probe. */

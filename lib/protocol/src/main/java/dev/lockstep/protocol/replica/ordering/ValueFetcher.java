@@ -78,16 +78,25 @@ public final class ValueFetcher implements Lacking {
     if (slot.questions.next == 0) {
       boolean bodies = slot.proposal != null || slot.decidedValueOrNull() != null;
       slot.questions.repeated = 0;
-      askAfter(
-          slot,
-          bodies
-              ? timeouts.lossAfter(Math.max(fetchMicros, timeouts.base()) / 4)
-              : fetchMicros / 2);
+      long pause =
+          bodies ? timeouts.lossAfter(Math.max(fetchMicros, timeouts.base()) / 4) : fetchMicros / 2;
+      askAfter(slot, lacksUnheld(slot) ? fetchMicros / LATE_PART : pause);
       if (slot.proposal != null && slot.view.byzantine()) {
         // Not later where rounds are slow: a client that holds up deliveries makes them so.
-        slot.questions.late = clock.now() + fetchMicros / LATE_PART;
+        slot.questions.late = clock.now() + Math.max(fetchMicros / LATE_PART, timeouts.load());
       }
     }
+  }
+
+  /** A request that this replica did not keep is not on its way. */
+  private boolean lacksUnheld(Slot slot) {
+    return slot.proposal != null
+        && pool.lacking(slot.proposal.batch(), false).stream().anyMatch(pool::isUnheld);
+  }
+
+  /** Those of the lacking requests that their clients have not sent here. */
+  private List<Digest> unsent(List<Digest> lacking) {
+    return lacking.stream().filter(digest -> !pool.isUnheld(digest)).toList();
   }
 
   private void askAfter(Slot slot, long pause) {
@@ -145,7 +154,7 @@ public final class ValueFetcher implements Lacking {
     Message.Propose propose = slot.proposal.message;
     int leader = regency.leaderAt(slot.instance, propose.regency());
     // That a signature is still being checked is not its client's doing.
-    List<Digest> lacking = pool.lacking(propose.batch(), !pool.isSigned());
+    List<Digest> lacking = unsent(pool.lacking(propose.batch(), !pool.isSigned()));
     if (!lacking.isEmpty() && leader != self) {
       out.send(leader, new Message.Missing(slot.instance, propose.regency(), lacking, Lack.LATE));
     }
@@ -200,12 +209,15 @@ public final class ValueFetcher implements Lacking {
         && slot.openSince >= 0
         && (clock.now() - slot.openSince > timeouts.lossAfter(timeouts.base())
             || clock.now() >= complaintDeadline(slot))) {
-      complain(propose, lacking);
+      complain(propose, unsent(lacking));
     }
     return true;
   }
 
   private void complain(Message.Propose propose, List<Digest> lacking) {
+    if (lacking.isEmpty()) {
+      return;
+    }
     out.broadcast(
         new Message.Missing(propose.instance(), propose.regency(), lacking, Lack.OVERDUE));
     Set<Digest> lacked = new HashSet<>(lacking);

@@ -66,7 +66,8 @@ public final class Returns {
     member.times = timeouts.progressAt() > member.countedAt ? 0 : member.times;
     if (timeouts.isDoubled()
         && !(regency.isSynced() && timeouts.hasProgressed())
-        && rule.endsBackOff(absentFor, leastAbsence, member.times)) {
+        && rule.endsBackOff(
+            absentFor, Math.max(leastAbsence, timeouts.silenceUnderLoad()), member.times)) {
       member.times++;
       member.countedAt = clock.now();
       timeouts.endBackOff();

@@ -6,6 +6,9 @@ public enum Admitted {
   TAKEN,
   /** The client has too much outstanding. */
   BUSY,
+
+  /** All clients together have too much outstanding, which is no fault of this one. */
+  NO_ROOM,
   /** Delivered before: to be answered from the reply cache. */
   DELIVERED,
   /** Another request was executed at its place. */

@@ -57,6 +57,14 @@ final class ClientQueue {
     return reconfigurations;
   }
 
+  long bytes() {
+    return bytes;
+  }
+
+  boolean hasOpens() {
+    return opens != null && !opens.isEmpty();
+  }
+
   boolean isEmpty() {
     return count == 0;
   }

@@ -23,6 +23,12 @@ final class PendingRequests {
   /** Requests at one place that are held on their client's word. */
   private static final int DIRECT_VARIANTS = 2;
 
+  /** The objects that hold a request, beyond its weight. */
+  private static final int OVERHEAD_BYTES = 384;
+
+  /** A client's only request may use the reserve up to this weight. */
+  private static final int SHORT_BYTES = 4096;
+
   private final Sessions sessions;
   private final int sessionWindow;
   private final RequestBudgets budgets;
@@ -44,7 +50,11 @@ final class PendingRequests {
    */
   private final LinkedHashMap<SessionLane, Long> early = new LinkedHashMap<>();
 
+  /** Clients with requests and without a connection, and since when; the oldest first. */
+  private final LinkedHashMap<ClientId, Long> gone = new LinkedHashMap<>();
+
   private int count;
+  private long bytes;
 
   /** See {@link #proposable}. */
   private int proposable;
@@ -93,6 +103,63 @@ final class PendingRequests {
   boolean isFull(Request request, int factor) {
     ClientQueue queue = queues.get(request.client());
     return queue != null && queue.isFull(request, budgets, factor);
+  }
+
+  /** The weight of all pending requests. */
+  long bytes() {
+    return bytes;
+  }
+
+  /**
+   * Whether all clients together leave no room for the request in so many times their budget (RULES
+   * 65). The first half is for anybody, and the second for those below an equal share. A reserve of
+   * a quarter keeps short calls, fences and the managers' changes going.
+   */
+  boolean isCrowded(Request request, int factor) {
+    long most = factor * budgets.totalBytes();
+    long held = bytes + request.weight() + (count + 1L) * OVERHEAD_BYTES;
+    if (held <= most / 2 || !rule.boundsAllClients()) {
+      return false;
+    }
+    ClientQueue own = queues.get(request.client());
+    boolean mayUseReserve =
+        own == null
+            ? request.weight() <= SHORT_BYTES || request.kind() == Request.Kind.RECONFIGURE
+            : request.kind() == Request.Kind.OPEN && !own.hasOpens();
+    if (mayUseReserve) {
+      return held > most + most / 4;
+    }
+    return held > most
+        || (own != null
+            && own.bytes() + (long) own.count() * OVERHEAD_BYTES >= most / 2 / queues.size());
+  }
+
+  /** The client has lost its last connection, or has one again. */
+  void setGone(ClientId client, boolean isGone, long nowMicros) {
+    if (!isGone) {
+      gone.remove(client);
+    } else if (queues.containsKey(client)) {
+      gone.putIfAbsent(client, nowMicros);
+    }
+  }
+
+  /**
+   * Drops and returns the requests of clients that have been gone since before this time. One that
+   * a value names or a peer has vouched for stays, because that peer may count on it.
+   */
+  List<Request> dropAbandoned(long beforeMicros, long nowMicros) {
+    List<Request> dropped = new ArrayList<>();
+    while (!gone.isEmpty() && gone.values().iterator().next() < beforeMicros) {
+      ClientId client = gone.keySet().iterator().next();
+      gone.remove(client);
+      for (PooledRequest entry : queues.get(client).all()) {
+        if (entry.direct && entry.pins == 0 && entry.vouchers == 0) {
+          dropped.add(entry.request);
+          remove(entry, false, nowMicros);
+        }
+      }
+    }
+    return dropped;
   }
 
   ClientQueue queueOrNull(ClientId client) {
@@ -169,6 +236,7 @@ final class PendingRequests {
     queue.add(entry, lane);
     entry.pendingSinceMicros = nowMicros;
     count++;
+    bytes += request.weight();
     if (greylist.contains(request.client(), nowMicros)
         && !greylist.isFlooding(request.client(), nowMicros)) {
       vouches.want(entry);
@@ -395,6 +463,7 @@ final class PendingRequests {
       recount(lane);
     }
     count--;
+    bytes -= entry.request.weight();
     greylist.forgetComplaints(entry.digest());
     index.dropIfUseless(entry);
   }
@@ -408,6 +477,7 @@ final class PendingRequests {
     }
     if (queue.isEmpty()) {
       queues.remove(queue.client());
+      gone.remove(queue.client());
       chooser.remove(queue);
     }
   }

@@ -9,8 +9,18 @@ final class Remembering<K, V> extends LinkedHashMap<K, V> {
 
   static final int MOST = 4096;
 
+  private final int most;
+
+  Remembering() {
+    this(MOST);
+  }
+
+  Remembering(int most) {
+    this.most = most;
+  }
+
   @Override
   protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
-    return size() > MOST;
+    return size() > most;
   }
 }

@@ -30,4 +30,14 @@ public record RequestBudgets(
         peerRequests,
         peerBytes);
   }
+
+  /** What the pending requests of all clients together may take, with what holding them costs. */
+  public long totalBytes() {
+    return 8 * Math.min(clientBytes, Long.MAX_VALUE / 64);
+  }
+
+  /** Bytes of pending requests that keep the group busy, so that more need not be read. */
+  public long backlogBytes() {
+    return totalBytes() / 4;
+  }
 }

@@ -25,6 +25,10 @@ import java.util.Map;
  * says which class answers for what.
  */
 public final class RequestPool implements ViewListener {
+  /** Several for each connection that a replica may have. */
+  private static final int UNHELD_MOST = 1 << 15;
+
+  private final RequestRule rule;
   private final InstanceQuorums views;
   private final Work work;
   private final boolean signed;
@@ -46,6 +50,9 @@ public final class RequestPool implements ViewListener {
    */
   private final Map<Digest, Boolean> authenticButOver = new Remembering<>();
 
+  /** Digests of requests that came from their clients, and found no room or lost their client. */
+  private final Map<Digest, Boolean> unheld = new Remembering<>(UNHELD_MOST);
+
   /**
    * @param self id of this replica
    * @param work what a pinned value waits for is told there when it comes
@@ -61,6 +68,7 @@ public final class RequestPool implements ViewListener {
       RequestBudgets budgets) {
     this.views = views;
     this.work = work;
+    this.rule = rule;
     QuorumSystem quorums = views.quorums(1);
     View view = quorums.view();
     this.sessions = sessions;
@@ -112,6 +120,34 @@ public final class RequestPool implements ViewListener {
 
   public int pendingCount() {
     return pending.count();
+  }
+
+  /** The weight of all pending requests. */
+  public long pendingBytes() {
+    return pending.bytes();
+  }
+
+  /** Whether its client has sent the request, and this replica did not keep it (RULES 65). */
+  public boolean isUnheld(Digest digest) {
+    return !unheld.isEmpty() && unheld.containsKey(digest);
+  }
+
+  private void rememberUnheld(Request request) {
+    if (rule.remembersUnheld()) {
+      unheld.put(request.digest(), true);
+    }
+  }
+
+  /** The client has lost its last connection, or has one again. */
+  public void setGone(ClientId client, boolean isGone, long nowMicros) {
+    pending.setGone(client, isGone, nowMicros);
+  }
+
+  /** Drops what clients have left behind that went before this time. Returns how much that was. */
+  public int dropAbandoned(long beforeMicros, long nowMicros) {
+    List<Request> dropped = pending.dropAbandoned(beforeMicros, nowMicros);
+    dropped.forEach(this::rememberUnheld);
+    return dropped.size();
   }
 
   /** Commands of pending requests that a leader could propose, or has. */
@@ -185,6 +221,10 @@ public final class RequestPool implements ViewListener {
       greylist.refused(request.client(), nowMicros);
       return Admitted.BUSY;
     }
+    if ((known == null || known.pins == 0) && pending.isCrowded(request, 1)) {
+      rememberUnheld(request);
+      return Admitted.NO_ROOM;
+    }
     // Admitting it would drop it, and with it the vouches that it has so far (F85).
     if (known != null && known.pins == 0 && pending.hasTwoVariants(request)) {
       return Admitted.EQUIVOCATION;
@@ -214,7 +254,7 @@ public final class RequestPool implements ViewListener {
       }
       return Admitted.DELIVERED;
     }
-    if (pending.isFull(request, 2)) {
+    if (pending.isFull(request, 2) || pending.isCrowded(request, 2 * vouches.members())) {
       return Admitted.BUSY;
     }
     PooledRequest entry = known == null ? new PooledRequest(request.digest()) : known;
@@ -316,9 +356,9 @@ public final class RequestPool implements ViewListener {
   public void pin(Batch batch) {
     pins.pin(batch);
     // Where clients sign, the signature that came with the body decides.
-    if (!signed && !authenticButOver.isEmpty()) {
+    if (!signed && !(authenticButOver.isEmpty() && unheld.isEmpty())) {
       for (PooledRequest request : pins.named(batch)) {
-        if (authenticButOver.containsKey(request.digest())) {
+        if (authenticButOver.containsKey(request.digest()) || isUnheld(request.digest())) {
           becomeAuthentic(request);
         }
       }
@@ -381,6 +421,9 @@ public final class RequestPool implements ViewListener {
    */
   public void executed(Reference reference, long nowMicros, Lost lost) {
     greylist.onDelivered();
+    if (!unheld.isEmpty()) {
+      unheld.remove(reference.digest());
+    }
     PooledRequest executed = index.getOrNull(reference.digest());
     if (executed != null && executed.sponsor != PooledRequest.NOBODY) {
       sponsors.release(executed);

@@ -27,6 +27,7 @@ final class Parts {
 
   final PartFixture facts;
   final List<Request> bodies = new ArrayList<>();
+  final Timeouts timeouts;
   final ValueFetcher fetcher;
   final Voter voter;
   final Proposer proposer;
@@ -39,6 +40,7 @@ final class Parts {
 
   Parts(int self, View view) {
     facts = PartFixture.voting(self, view);
+    timeouts = new Timeouts(facts.clock, () -> REQUEST_MICROS, 0);
     fetcher =
         new ValueFetcher(
             self,
@@ -49,7 +51,7 @@ final class Parts {
             facts.regency,
             facts.pool,
             FETCH_MICROS,
-            new Timeouts(facts.clock, () -> REQUEST_MICROS, 0),
+            timeouts,
             ProgressRule.STANDARD);
     voter =
         new Voter(

@@ -86,4 +86,32 @@ class ValueFetcherTest {
     assertThat(facts.sent(Message.FetchRequests.class).get(0).vouch()).isTrue();
     assertThat(facts.sent).extracting(PartFixture.Sent::to).containsOnly(PartFixture.ALL);
   }
+
+  @Test
+  void aMemberThatIsBehindWithItsClientsCallsNoneOfThemLate() {
+    Batch batch = new Batch(facts.emptyBatch(1, 0).header(), List.of(Parts.request(1).reference()));
+    parts.timeouts.onIntake(Parts.REQUEST_MICROS);
+    parts.voter.onPropose(new Propose(1, 0, batch, List.of()), facts.clock.now());
+
+    pass(Parts.REQUEST_MICROS / 8);
+
+    assertThat(facts.sent).isEmpty();
+  }
+
+  @Test
+  void aRequestThatWasNotKeptIsFetchedAtOnceAndBlamesNobody() {
+    Request request = Parts.request(1);
+    facts.pool.offerDirect(request, -1, 0);
+    facts.pool.setGone(request.client(), true, 0);
+    facts.pool.dropAbandoned(1, 1);
+    Batch batch = new Batch(facts.emptyBatch(1, 0).header(), List.of(request.reference()));
+    parts.voter.onPropose(new Propose(1, 0, batch, List.of()), facts.clock.now());
+
+    pass(Parts.FETCH_MICROS / 10);
+    pass(2 * Parts.REQUEST_MICROS);
+
+    assertThat(facts.sent(Message.Missing.class))
+        .extracting(Message.Missing::lack)
+        .containsExactly(Lack.ASKING, Lack.ASKING);
+  }
 }

@@ -62,4 +62,13 @@ class ReturnsTest {
     assertThat(endsBackOffAfter(6, Signals.UNABLE)).isFalse();
     assertThat(endsBackOffAfter(1, 0)).isTrue();
   }
+
+  @Test
+  void underLoadAMemberThatIsMerelyLateHasNotReturned() {
+    endsBackOffAfter(1, 0);
+    timeouts.onOverload();
+
+    assertThat(endsBackOffAfter(11, 0)).isFalse();
+    assertThat(endsBackOffAfter(40, 0)).isTrue();
+  }
 }
