@@ -121,6 +121,15 @@ public final class ClusterTrust {
                 .anyMatch(each -> isListed.test(client.within(each.organisation))));
   }
 
+  /** The organisation of an authority, or its own identity if the newest view names none. */
+  public String organisationOf(ClientId authority) {
+    return authorities.stream()
+        .filter(each -> each.id.equals(authority) && !each.organisation.isEmpty())
+        .map(Issuer::organisation)
+        .findFirst()
+        .orElseGet(authority::toString);
+  }
+
   /** Another replica belongs to the group; an id has one key for ever. */
   public void add(int replica, Digest tlsPin) {
     replicas.putIfAbsent(tlsPin, replica);

@@ -14,13 +14,11 @@ final class AcceptRate extends ChannelInboundHandlerAdapter {
   /** That many may come at once: all clients after a network was down. */
   static final int BURST = 1000;
 
-  private static final int PER_SECOND = 250;
   private static final long PAUSE_MILLIS = 20;
-  private static final long NANOS_EACH = TimeUnit.SECONDS.toNanos(1) / PER_SECOND;
 
   private final NetworkCounters counters;
-  private int left = BURST;
-  private long counted = System.nanoTime();
+  private final Allowance allowance =
+      new Allowance(Admission.ACCEPTS_PER_SECOND, BURST, System.nanoTime());
 
   AcceptRate(NetworkCounters counters) {
     this.counters = counters;
@@ -29,7 +27,7 @@ final class AcceptRate extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object accepted) {
     context.fireChannelRead(accepted);
-    left--;
+    allowance.take(System.nanoTime());
     if (isSpent() && context.channel().config().isAutoRead()) {
       counters.count(Event.ACCEPTING_PAUSED);
       context.channel().config().setAutoRead(false);
@@ -53,9 +51,6 @@ final class AcceptRate extends ChannelInboundHandlerAdapter {
   }
 
   private boolean isSpent() {
-    long earned = (System.nanoTime() - counted) / NANOS_EACH;
-    left = (int) Math.min(BURST, left + earned);
-    counted += earned * NANOS_EACH;
-    return left <= 0;
+    return allowance.isSpent(System.nanoTime());
   }
 }

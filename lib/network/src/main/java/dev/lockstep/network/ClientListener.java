@@ -8,6 +8,7 @@ import dev.lockstep.protocol.message.Endorsement;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.handler.ssl.SslProvider;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -60,6 +61,9 @@ public final class ClientListener implements AutoCloseable {
 
     /** A message; of each connection they come in the order in which they were sent. */
     void onMessage(ClientConnection connection, byte[] message);
+
+    /** A message of so many bytes begins. It stays unread if reading is turned off now. */
+    default void onLongMessage(ClientConnection connection, int bytes) {}
 
     /** After some messages of one connection. */
     void onReadComplete(ClientConnection connection);
@@ -122,7 +126,7 @@ public final class ClientListener implements AutoCloseable {
     String owner = "replica " + config.self;
     complaints = new Complaints(LOG, owner, counters);
 
-    seats = new Seats(config.limits);
+    seats = new Seats(config.limits, counters);
     partials = new PartialRequests(config.limits.inboundFrameBytes());
     certificates =
         new CertificateWatch(
@@ -241,6 +245,7 @@ public final class ClientListener implements AutoCloseable {
     private final X509Certificate certificateOrNull;
     private final Endorsement claimsOrNull;
     private final PartialRequests.Account partial;
+    private final Runnable ending = this::end;
     private volatile Instant certificateEnd;
     private Object attachment;
     private volatile Place place;
@@ -273,6 +278,20 @@ public final class ClientListener implements AutoCloseable {
     private void evict() {
       counters.count(Event.PARTIAL_REQUEST_CLOSED);
       end();
+    }
+
+    @Override
+    public void onLongFrame(int bytes) {
+      handler.onLongMessage(this, bytes);
+    }
+
+    @Override
+    public void onSilent() {
+      complaints.count(
+          Event.IDLE_CLOSED,
+          NetworkCounters.NOBODY,
+          connection.channel().remoteAddress(),
+          "has been silent for too long");
     }
 
     @Override
@@ -434,7 +453,7 @@ public final class ClientListener implements AutoCloseable {
         guestsOrNull.leave();
       }
       partial.holds(0);
-      seats.giveBack(client);
+      seats.leave(client, ending);
       synchronized (clients) {
         clients.remove(this);
       }
@@ -462,10 +481,18 @@ public final class ClientListener implements AutoCloseable {
           && !ClientId.ofKey(shownOrNull.getPublicKey().getEncoded()).equals(hello.client())) {
         return Greeting.Reason.IDENTITY;
       }
-      if (config.trust.isRevoked(hello.client(), claimsOf(shownOrNull))) {
+      Endorsement claims = claimsOf(shownOrNull);
+      if (config.trust.isRevoked(hello.client(), claims)) {
         return Greeting.Reason.REVOKED;
       }
-      return seats.take(hello.client()) ? null : Greeting.Reason.FULL;
+      return seats.take(hello.client(), Seats.Party.of(claims, config.trust))
+          ? null
+          : Greeting.Reason.FULL;
+    }
+
+    @Override
+    public RecvByteBufAllocator readSizes() {
+      return Transports.smallReadSizes();
     }
 
     @Override
@@ -506,6 +533,7 @@ public final class ClientListener implements AutoCloseable {
         client.close();
       }
     }
+    seats.sit(client.client, client.ending);
     counters.count(Event.CONNECTED);
     if (client.place == Place.GUEST) {
       client.connection.channel().pipeline().addFirst(new GuestReading(client::serve));

@@ -238,8 +238,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
         cutTurn(); // only when there is more: it takes system calls and a round of the loop
         return;
       }
-      if (frames.isBetweenFrames() && !(frames.readHeader(in) && hasPayload(frames.length()))) {
-        continue;
+      if (frames.isBetweenFrames()) {
+        if (!frames.readHeader(in) || !hasPayload(frames.length())) {
+          continue;
+        }
+        frames.begin();
+        if (frames.length() > FrameReader.SHORT_BYTES) {
+          receiver.onLongFrame(frames.length());
+          continue; // the receiver may have paused
+        }
       }
       byte[] complete = frames.readPayloadOrNull(in);
       receiver.onPartial(frames.heldBytes());
@@ -468,8 +475,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (received || paused || cut) {
       silentChecks = 0;
     } else if (++silentChecks >= CHECKS_UNTIL_IDLE) {
-      counters.count(Event.IDLE_CLOSED, replica);
-      LOG.info("{}: {} has been silent for too long", owner, channel.remoteAddress());
+      receiver.onSilent();
       close();
       return;
     }

@@ -10,6 +10,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
@@ -29,9 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a connection to one replica: resolves its name, connects, does TLS and the greeting, and
- * begins again when the connection ends or does not come about. The pause between attempts doubles
- * from one to the next, with jitter, and falls back once a connection has lasted. Runs on one event
- * loop.
+ * begins again when the connection ends or does not come about. {@link Backoff} gives the pauses
+ * between attempts. Runs on one event loop.
  */
 final class Dialer {
   /** What several dialers of one process share. */
@@ -54,7 +54,6 @@ final class Dialer {
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
-  private static final int QUIET_REDIAL_MILLIS = 30_000;
 
   /**
    * TCP repeats its SYN after one second, and then more rarely. A new attempt finds a healed link
@@ -73,7 +72,7 @@ final class Dialer {
   private BooleanSupplier isQuiet = () -> false;
   private Consumer<Greeting> witness = answer -> {};
   private boolean isOnce;
-  private int failures;
+  private Backoff backoff;
   private int attempts;
   private long beganAt;
   private boolean closed;
@@ -94,11 +93,18 @@ final class Dialer {
     this.setup = setup;
     this.endpoint = endpoint;
     this.listener = listener;
+    backoff = new Backoff(setup.limits, false);
   }
 
   /** Emulates a distance: both directions take so much longer. Before {@link #start}. */
   Dialer delayedBy(long oneWayMicros) {
     delayMicros = oneWayMicros;
+    return this;
+  }
+
+  /** It is one of a crowd, and gives way to a replica that has too many. Before {@link #start}. */
+  Dialer givingWay() {
+    backoff = new Backoff(setup.limits, true);
     return this;
   }
 
@@ -173,7 +179,7 @@ final class Dialer {
     }
     beganAt = System.nanoTime();
     // The first redial asks no name server, which may be part of the outage.
-    if (failures < 2) {
+    if (backoff.failures() < 2) {
       setup.resolver.resolve(endpoint.host(), this::resolved);
     } else {
       setup.resolver.resolveAfresh(endpoint.host(), this::resolved);
@@ -199,14 +205,7 @@ final class Dialer {
     if (closed || isOnce) {
       return;
     }
-    int doublings = Math.min(failures, 20);
-    long most =
-        Math.min(
-            isQuiet.getAsBoolean() ? QUIET_REDIAL_MILLIS : setup.limits.redialMostMillis(),
-            (long) setup.limits.redialMillis() << doublings);
-    failures++;
-    // Between half and all of it, so that those who lost the same replica do not return as one.
-    long micros = ThreadLocalRandom.current().nextLong(most * 500, most * 1000 + 1);
+    long micros = backoff.nextMicros(ThreadLocalRandom.current(), isQuiet.getAsBoolean());
     pause =
         setup.loop.schedule(
             this::resolve, Math.max(0, micros - waitedMicros), TimeUnit.MICROSECONDS);
@@ -214,7 +213,9 @@ final class Dialer {
 
   private int connectMillis() {
     int full = setup.limits.handshakeMillis();
-    return (failures + 1) % PATIENT_ATTEMPT == 0 ? full : Math.min(full, QUICK_CONNECT_MILLIS);
+    return (backoff.failures() + 1) % PATIENT_ATTEMPT == 0
+        ? full
+        : Math.min(full, QUICK_CONNECT_MILLIS);
   }
 
   private void connect(InetAddress[] addresses) {
@@ -252,6 +253,9 @@ final class Dialer {
         .addListener(
             future -> {
               if (!future.isSuccess()) {
+                if (!(future.cause() instanceof ConnectTimeoutException)) {
+                  backoff.onNobodyThere();
+                }
                 unreachable("cannot be reached: " + future.cause().getMessage());
               }
             });
@@ -380,10 +384,7 @@ final class Dialer {
       current = null;
       deadline.cancel(false);
       if (dialled) {
-        long lasted = System.nanoTime() - dialledAt;
-        if (lasted > TimeUnit.MILLISECONDS.toNanos(setup.limits.redialMostMillis())) {
-          failures = 0;
-        }
+        backoff.onEnded(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - dialledAt));
       } else if (!counted) {
         complain(
             Event.HANDSHAKE_FAILED,
@@ -393,6 +394,9 @@ final class Dialer {
       if (offer < version) {
         resolve();
       } else {
+        if (!dialled && (refusalOrNull == null || refusalOrNull == Greeting.Reason.FULL)) {
+          backoff.onTurnedAway();
+        }
         again(0);
       }
     }

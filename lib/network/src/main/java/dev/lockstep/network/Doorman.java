@@ -15,27 +15,36 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 
 /**
  * Takes connections and finds out who is there: TLS, then the greeting, within a deadline. Until
- * then a connection costs a socket and little else: not even TLS is set up before it has sent a
- * byte, no frame may be longer than a greeting, and their number is bounded by {@link Admission}.
+ * then a connection costs a socket and little else: TLS is not set up before it has sent a byte and
+ * had its turn, no frame may be longer than a greeting, and their number is bounded by {@link
+ * Admission}.
  */
 final class Doorman {
   /** What the first record of TLS begins with. */
   private static final byte HANDSHAKE = 22;
+
+  /** Between two looks at the line, while no handshake may begin. */
+  private static final long PAUSE_MILLIS = 2;
 
   /** Decides about who has been found out. Called on the connection's event loop. */
   interface Judge {
@@ -54,6 +63,11 @@ final class Doorman {
     /** Our generation, for those who are refused for their configuration. */
     default Digest generation() {
       return Digest.ZERO;
+    }
+
+    /** How its connections are read. */
+    default RecvByteBufAllocator readSizes() {
+      return Transports.readSizes();
     }
 
     /** Our own hello. */
@@ -75,7 +89,8 @@ final class Doorman {
   private final AtomicLong held;
   private final Judge judge;
   private final Supplier<WireVersions> spoken;
-  private final Admission<Channel> strangers;
+  private final Admission<Door> strangers;
+  private final AtomicBoolean isCalling = new AtomicBoolean();
   private volatile Channel server;
   private volatile boolean closed;
 
@@ -116,7 +131,9 @@ final class Doorman {
     this.owner = owner;
     this.held = held;
     this.judge = judge;
-    this.strangers = new Admission<>(limits.unauthenticated(), limits.unauthenticatedPerAddress());
+    this.strangers =
+        new Admission<>(
+            limits.unauthenticated(), limits.unauthenticatedPerAddress(), System.nanoTime());
   }
 
   CompletableFuture<InetSocketAddress> bind(String host, int port) {
@@ -127,11 +144,11 @@ final class Doorman {
             .channel(Transports.serverChannels(loops))
             .handler(new AcceptRate(counters))
             .option(ChannelOption.SO_REUSEADDR, true)
-            .option(ChannelOption.SO_BACKLOG, 1024)
+            .option(ChannelOption.SO_BACKLOG, Admission.KERNEL_QUEUE)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, Transports.WATER_MARK)
-            .childOption(Transports.READ_SIZES, Transports.readSizes())
+            .childOption(Transports.READ_SIZES, judge.readSizes())
             .childHandler(
                 new ChannelInitializer<>() {
                   @Override
@@ -167,17 +184,34 @@ final class Doorman {
       return;
     }
     counters.count(Event.ACCEPTED);
-    Channel evicted = strangers.enter(remote.getAddress(), channel);
+    Door door = new Door(channel, remote.getAddress());
+    channel.pipeline().addLast(door.firstBytes, door.connection);
+    Door evicted = strangers.enter(remote.getAddress(), door);
     if (evicted != null) {
       complaints.count(
           Event.EVICTED,
           NetworkCounters.NOBODY,
-          evicted.remoteAddress(),
+          evicted.channel.remoteAddress(),
           "was dropped to make room for newer connections");
-      evicted.close();
+      evicted.channel.close();
     }
-    Door door = new Door(channel, remote.getAddress());
-    channel.pipeline().addLast(door.firstBytes(), door.connection);
+  }
+
+  /** A scheduled task runs after the next look at the sockets, which shows who has given up. */
+  private void callSoon(EventLoop loop, long millis) {
+    if (strangers.isAnyWaiting() && !closed && isCalling.compareAndSet(false, true)) {
+      loop.schedule(() -> callNext(loop), millis, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /** One in each round of the loop, so that the handshakes that have begun end first. */
+  private void callNext(EventLoop loop) {
+    isCalling.set(false);
+    Door next = strangers.nextOrNull(System.nanoTime());
+    if (next != null) {
+      next.channel.eventLoop().execute(next.firstBytes::passOn);
+    }
+    callSoon(loop, next == null ? PAUSE_MILLIS : 0);
   }
 
   /** A connection of which nobody knows yet whose it is. */
@@ -186,6 +220,7 @@ final class Doorman {
     private final Channel channel;
     private final Connection connection;
     private final Future<?> deadline;
+    private final FirstBytes firstBytes = new FirstBytes();
     private SslHandler ssl;
     private boolean counted;
     private boolean judged;
@@ -203,26 +238,46 @@ final class Doorman {
               .schedule(this::tooLate, limits.handshakeMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Sets up TLS when there is something to read that looks like it. */
-    ChannelInboundHandlerAdapter firstBytes() {
-      return new ChannelInboundHandlerAdapter() {
-        @Override
-        public void channelRead(ChannelHandlerContext ctx, Object bytes) {
-          strangers.talks(address, channel);
-          if (tls != null) {
-            ByteBuf first = (ByteBuf) bytes;
-            if (first.getByte(first.readerIndex()) != HANDSHAKE) {
-              first.release();
-              end(Event.HANDSHAKE_FAILED, "does not speak TLS");
-              return;
-            }
-            ssl = tls.handler(channel);
-            ctx.pipeline().addAfter(ctx.name(), null, ssl);
-          }
-          ctx.fireChannelRead(bytes);
-          ctx.pipeline().remove(this);
+    /** Holds what arrives until the connection's turn, and then sets up TLS. */
+    private final class FirstBytes extends ChannelInboundHandlerAdapter {
+      private final List<ByteBuf> kept = new ArrayList<>(1);
+
+      @Override
+      public void channelRead(ChannelHandlerContext ctx, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        kept.add(bytes);
+        if (kept.size() > 1) {
+          channel.config().setAutoRead(false); // until then, reading shows whether it has given up
+        } else if (tls != null && bytes.getByte(bytes.readerIndex()) != HANDSHAKE) {
+          end(Event.HANDSHAKE_FAILED, "does not speak TLS");
+        } else {
+          strangers.talks(address, Door.this);
+          callSoon(channel.eventLoop(), 0);
         }
-      };
+      }
+
+      void passOn() {
+        if (connection.isClosed()) {
+          return;
+        }
+        List<ByteBuf> all = List.copyOf(kept);
+        kept.clear();
+        if (tls == null) {
+          channel.pipeline().remove(this);
+        } else {
+          ssl = tls.handler(channel);
+          channel.pipeline().addFirst(ssl).remove(this);
+        }
+        channel.config().setAutoRead(true);
+        all.forEach(channel.pipeline()::fireChannelRead);
+        channel.pipeline().fireChannelReadComplete();
+      }
+
+      @Override
+      public void handlerRemoved(ChannelHandlerContext ctx) {
+        kept.forEach(ByteBuf::release);
+        kept.clear();
+      }
     }
 
     private String difference(Greeting hello) {
@@ -304,7 +359,7 @@ final class Doorman {
         return;
       }
       deadline.cancel(false);
-      strangers.leave(address, channel);
+      strangers.leave(address, this);
       accepted = hello;
       channel.attr(Link.VERSION).set(version);
       connection.pause();
@@ -324,7 +379,7 @@ final class Doorman {
     @Override
     public void onClosed() {
       deadline.cancel(false);
-      strangers.leave(address, channel);
+      strangers.leave(address, this);
       if (!counted && !judged) {
         counters.count(Event.HANDSHAKE_FAILED);
       }

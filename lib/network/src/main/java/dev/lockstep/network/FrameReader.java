@@ -6,6 +6,11 @@ import java.util.Arrays;
 
 /** Puts the frames of one connection together, in whatever pieces their bytes come. */
 final class FrameReader {
+  /** The number of connections bounds the memory of frames up to this length. */
+  static final int SHORT_BYTES = 8 << 10;
+
+  private static final byte[] NOTHING = new byte[0];
+
   /** Of a long frame this much is allocated before its bytes are there. */
   private static final int FIRST_ALLOCATION = 1 << 10;
 
@@ -41,9 +46,14 @@ final class FrameReader {
     return header;
   }
 
-  /** Reads on in a frame whose length was found good; null until all of it is there. */
+  /** The length was found good. */
+  void begin() {
+    payload = NOTHING;
+  }
+
+  /** Reads on in a frame that has begun; null until all of it is there. */
   byte[] readPayloadOrNull(ByteBuf in) {
-    if (payload == null) {
+    if (payload.length == 0) {
       // Who has sent a long frame could hold as much by sending most of another one.
       long trusted = Math.max(FIRST_ALLOCATION, 2L * Math.max(lastLength, in.readableBytes()));
       payload = new byte[(int) Math.min(header, trusted)];

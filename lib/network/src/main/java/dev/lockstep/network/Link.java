@@ -85,6 +85,15 @@ final class Link {
           }
 
           @Override
+          public void onSilent() {
+            owner.counters.count(Event.IDLE_CLOSED, id);
+            owner
+                .log
+                .atLevel(owner.level)
+                .log("{}: replica {} has been silent for too long", owner.name, id);
+          }
+
+          @Override
           public void onTurnEnd() {
             owner.handler.onReadComplete();
           }

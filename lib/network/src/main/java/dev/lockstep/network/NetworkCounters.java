@@ -34,6 +34,10 @@ public final class NetworkCounters {
     BAD_GREETING,
     /** A greeting was refused by us. */
     HELLO_REFUSED,
+    /** A client met the limit on all connections. It took another's place, or was refused. */
+    CONNECTIONS_FULL,
+    /** A client was refused because its identity has all the connections that it may have. */
+    CLIENT_CONNECTIONS_FULL,
     /** Our greeting was refused. */
     REFUSED_BY_OTHER,
     /** A frame longer than what is allowed; nothing was allocated for it. */

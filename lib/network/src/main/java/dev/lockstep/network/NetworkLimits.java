@@ -1,9 +1,11 @@
 package dev.lockstep.network;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import dev.lockstep.network.wire.Frames;
 import dev.lockstep.network.wire.Greeting;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.view.Limits;
+import java.lang.management.ManagementFactory;
 
 /**
  * What others can make this process hold or wait for, per kind of connection.
@@ -59,6 +61,9 @@ public record NetworkLimits(
     atLeast("redialMostMillis", redialMostMillis, redialMillis);
   }
 
+  /** File descriptors for all but the clients' connections: strangers, peers, files and jars. */
+  public static final int OTHER_DESCRIPTORS = 2048;
+
   /** Shorter turns cut what came together into pieces, each with system calls of its own. */
   private static final int TURN_MICROS = 1000;
 
@@ -104,7 +109,7 @@ public record NetworkLimits(
         10_000,
         AcceptRate.BURST + 24,
         AcceptRate.BURST,
-        4096,
+        12_000,
         1024,
         20,
         1000);
@@ -179,8 +184,25 @@ public record NetworkLimits(
         redialMostMillis);
   }
 
+  /** How many file descriptors this process may have; a large number where nobody knows. */
+  public static long descriptorLimit() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+        ? unix.getMaxFileDescriptorCount()
+        : Long.MAX_VALUE;
+  }
+
+  /** The same, but clients leave descriptors for the files of a process that may have so many. */
+  public NetworkLimits withinDescriptors(long most) {
+    long forClients = Math.max(most / 2, most - OTHER_DESCRIPTORS);
+    return withConnections((int) Math.min(connections, forClients), connectionsPerClient);
+  }
+
   /** The same with another number of connections for one client. */
   public NetworkLimits withConnectionsPerClient(int count) {
+    return withConnections(connections, count);
+  }
+
+  NetworkLimits withConnections(int total, int perClient) {
     return new NetworkLimits(
         inboundFrameBytes,
         outboundFrameBytes,
@@ -191,8 +213,8 @@ public record NetworkLimits(
         idleMillis,
         unauthenticated,
         unauthenticatedPerAddress,
-        connections,
-        count,
+        total,
+        perClient,
         redialMillis,
         redialMostMillis);
   }

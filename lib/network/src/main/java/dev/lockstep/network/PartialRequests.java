@@ -15,9 +15,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class PartialRequests {
-  /** Smaller buffers are not counted. The number of connections bounds them. */
-  private static final int FREE_BYTES = 8 << 10;
-
   private static final long MAX_BYTES = 128 << 20;
 
   private final long maxBytes;
@@ -44,7 +41,7 @@ final class PartialRequests {
 
     /** On the connection's loop. */
     void holds(int bytes) {
-      int counted = bytes > FREE_BYTES ? bytes : 0;
+      int counted = bytes > FrameReader.SHORT_BYTES ? bytes : 0;
       if (counted != reported) {
         reported = counted;
         update(this, counted).forEach(each -> each.close.run());

@@ -8,6 +8,14 @@ import org.jspecify.annotations.Nullable;
 interface Receiver {
   void onFrame(byte[] payload);
 
+  /**
+   * A frame of more than {@link FrameReader#SHORT_BYTES} begins. Nothing is allocated for it yet.
+   */
+  default void onLongFrame(int bytes) {}
+
+  /** The other end has been silent for too long, so the connection is about to be closed. */
+  default void onSilent() {}
+
   /** The memory of the frame that is arriving; 0 once it is complete. */
   default void onPartial(int bytes) {}
 

@@ -103,6 +103,7 @@ public final class ReplicaLinks implements AutoCloseable {
 
   private Dialer dialer(Dialer.Setup setup, Endpoint endpoint) {
     return new Dialer(setup, endpoint, connection -> links.adopt(endpoint.replica(), connection))
+        .givingWay()
         .delayedBy(delays.applyAsLong(endpoint.replica()));
   }
 

@@ -36,6 +36,11 @@ public final class Transports {
     return new AdaptiveRecvByteBufAllocator(1 << 10, 4 << 10, 64 << 10).maxMessagesPerRead(2);
   }
 
+  /** The same in small pieces, because each of thousands may stop with one piece unread. */
+  static RecvByteBufAllocator smallReadSizes() {
+    return new AdaptiveRecvByteBufAllocator(1 << 10, 4 << 10, 16 << 10).maxMessagesPerRead(8);
+  }
+
   /**
    * Event loops, each with a thread of its own.
    *

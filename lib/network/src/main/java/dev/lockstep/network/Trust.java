@@ -34,6 +34,11 @@ public interface Trust {
     return null;
   }
 
+  /** Names the clients that share their connections with one that has these claims. */
+  default String organisationOf(Endorsement claims) {
+    return claims.authority().toString();
+  }
+
   /**
    * Whether this client may not connect any more, whatever its certificate says.
    *

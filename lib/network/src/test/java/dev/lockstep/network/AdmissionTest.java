@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class AdmissionTest {
@@ -17,7 +18,7 @@ class AdmissionTest {
 
   @Test
   void theOldestSilentOneOfTheSameAddressGoesFirst() {
-    Admission<String> admission = new Admission<>(100, 3);
+    Admission<String> admission = new Admission<>(100, 3, 0);
     assertThat(admission.enter(address(1), "a")).isNull();
     assertThat(admission.enter(address(1), "b")).isNull();
     assertThat(admission.enter(address(1), "c")).isNull();
@@ -32,7 +33,7 @@ class AdmissionTest {
   /** Whoever has one address of version 6 has eighteen trillion millions of them. */
   @Test
   void addressesOfOneNetworkCountTogether() throws UnknownHostException {
-    Admission<String> admission = new Admission<>(100, 2);
+    Admission<String> admission = new Admission<>(100, 2, 0);
     admission.enter(InetAddress.getByName("2001:db8:0:1::1"), "a");
     admission.enter(InetAddress.getByName("2001:db8:0:1::2"), "b");
     assertThat(admission.enter(InetAddress.getByName("2001:db8:0:2::1"), "other")).isNull();
@@ -44,7 +45,7 @@ class AdmissionTest {
   void asManyMayShakeHandsAsAreLetInAtOnce() {
     NetworkLimits limits = NetworkLimits.forClients();
     Admission<Integer> admission =
-        new Admission<>(limits.unauthenticated(), limits.unauthenticatedPerAddress());
+        new Admission<>(limits.unauthenticated(), limits.unauthenticatedPerAddress(), 0);
     for (int i = 0; i < AcceptRate.BURST; i++) {
       assertThat(admission.enter(address(1), i)).isNull();
     }
@@ -52,7 +53,7 @@ class AdmissionTest {
 
   @Test
   void whoTalksGoesWhenAllTalk() {
-    Admission<String> admission = new Admission<>(100, 2);
+    Admission<String> admission = new Admission<>(100, 2, 0);
     admission.enter(address(1), "a");
     admission.enter(address(1), "b");
     admission.talks(address(1), "b");
@@ -62,7 +63,7 @@ class AdmissionTest {
 
   @Test
   void theCrowdedAddressPaysForTheTotal() {
-    Admission<String> admission = new Admission<>(4, 4);
+    Admission<String> admission = new Admission<>(4, 4, 0);
     admission.enter(address(1), "correct");
     for (String name : new String[] {"a", "b", "c"}) {
       assertThat(admission.enter(address(2), name)).isNull();
@@ -74,12 +75,58 @@ class AdmissionTest {
 
   @Test
   void whoLeavesMakesRoom() {
-    Admission<String> admission = new Admission<>(1, 1);
+    Admission<String> admission = new Admission<>(1, 1, 0);
     admission.enter(address(1), "a");
     admission.leave(address(1), "a");
     admission.leave(address(1), "a");
     assertThat(admission.total()).isZero();
     assertThat(admission.enter(address(2), "b")).isNull();
     assertThat(admission.enter(address(2), "c")).isEqualTo("b");
+  }
+
+  private static void waits(Admission<Integer> admission, int network, int connection) {
+    admission.enter(address(network), connection);
+    admission.talks(address(network), connection);
+  }
+
+  @Test
+  void theNewestOfEachNetworkShakesHandsInTurn() {
+    Admission<Integer> admission = new Admission<>(100, 100, 0);
+    for (int i = 1; i <= 3; i++) {
+      waits(admission, 1, i);
+    }
+    waits(admission, 2, 9);
+
+    assertThat(Stream.generate(() -> admission.nextOrNull(0)).limit(5))
+        .containsExactly(3, 9, 2, 1, null);
+    assertThat(admission.isAnyWaiting()).isFalse();
+  }
+
+  @Test
+  void connectionsThatWereGivenUpCostTheRateNothing() {
+    Admission<Integer> admission = new Admission<>(10_000, 10_000, 0);
+    for (int i = 0; i < 5 * AcceptRate.BURST; i++) {
+      waits(admission, 1, i);
+      admission.leave(address(1), i);
+      assertThat(admission.nextOrNull(0)).isNull();
+    }
+    for (int i = 0; i < AcceptRate.BURST; i++) {
+      waits(admission, 1, i);
+      assertThat(admission.nextOrNull(0)).isEqualTo(i);
+    }
+    waits(admission, 1, -1);
+
+    assertThat(admission.nextOrNull(1_999_999)).isNull();
+    assertThat(admission.nextOrNull(2_000_000)).isEqualTo(-1);
+  }
+
+  @Test
+  void aHandshakeThatHasBegunGoesLast() {
+    Admission<Integer> admission = new Admission<>(2, 2, 0);
+    waits(admission, 1, 1);
+    admission.nextOrNull(0);
+    waits(admission, 1, 2);
+
+    assertThat(admission.enter(address(1), 3)).isEqualTo(2);
   }
 }

@@ -21,6 +21,7 @@ class FrameReaderTest {
   /** Announces a frame and gives so many of its bytes; returns how many were allocated. */
   private long read(int length, byte[] bytes) {
     reader.readHeader(Unpooled.copyInt(length));
+    reader.begin();
     ByteBuf in = Unpooled.wrappedBuffer(bytes);
     long before = threads.getCurrentThreadAllocatedBytes();
     for (int at = 0; at < bytes.length; at += PIECE) {

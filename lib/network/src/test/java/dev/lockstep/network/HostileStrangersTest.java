@@ -145,7 +145,7 @@ class HostileStrangersTest {
       Greeting.Refusal full = new Greeting.Refusal(Greeting.Reason.FULL);
       List<Stranger> open = new ArrayList<>();
       try {
-        long[] clients = {1, 1, 1, 2, 3, 4};
+        long[] clients = {1, 1, 1, 2, 3, 2};
         Greeting[] answers = {welcome, welcome, full, welcome, welcome, full};
         for (int i = 0; i < clients.length; i++) {
           Stranger stranger = Stranger.at(address);

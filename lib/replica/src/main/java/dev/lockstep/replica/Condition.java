@@ -89,7 +89,8 @@ public record Condition(Code code, String message, String remedy) {
     SERVICE_DEGRADED(Severity.DEGRADED, "See that application's page of the manual."),
     TIMER_FAILED(
         Severity.WARNING,
-        "Its log has the cause. Check whether the timer's work is still to be done.");
+        "Its log has the cause. Check whether the timer's work is still to be done."),
+    LIMIT_REACHED(Severity.WARNING, "See 'Many clients' in the manual.");
 
     private final Severity severity;
     private final String remedy;

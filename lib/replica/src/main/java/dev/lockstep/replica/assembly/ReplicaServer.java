@@ -17,6 +17,7 @@ import dev.lockstep.replica.clients.RequestHandover;
 import dev.lockstep.replica.clients.RequestIntake;
 import dev.lockstep.replica.execution.ReplicaHost;
 import dev.lockstep.replica.health.AdminServer;
+import dev.lockstep.replica.health.ReachedLimits;
 import dev.lockstep.replica.health.ReplicaMetrics;
 import dev.lockstep.replica.health.ReplicaWatch;
 import dev.lockstep.replica.health.StatusPage;
@@ -37,6 +38,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -175,7 +177,7 @@ public final class ReplicaServer {
             threads.clientLoops(),
             new ClientGate(
                 loop,
-                new RequestHandover(loop, protocol::onRequests),
+                new RequestHandover(loop, protocol),
                 protocol::onAsking,
                 (connection, query) ->
                     direct.offer(connection.client(), connection.claimsOrNull(), query),
@@ -205,12 +207,17 @@ public final class ReplicaServer {
         new ReplicaWatch(given, parts.storedOrNull(), parts.space(), status(), metrics.registry());
     watch.begin(threads.protocolLoop(), parts.reader());
     metrics.watch(listener.certificates());
+    ReachedLimits limits = new ReachedLimits(networkCounters, parts.counters());
+    limits.bindTo(metrics.registry());
+    parts.protocol().loop().repeat(limits::look, 1000);
     ofTheMachine =
         () ->
-            Stream.concat(
+            Stream.of(
                     listener.certificates().warnings().stream()
                         .map(Condition.Code.CERTIFICATE_EXPIRING::because),
-                    watch.warnings().stream().map(Condition.Code.STORE_TOO_LARGE::because))
+                    watch.warnings().stream().map(Condition.Code.STORE_TOO_LARGE::because),
+                    limits.condition().stream())
+                .flatMap(Function.identity())
                 .toList();
   }
 

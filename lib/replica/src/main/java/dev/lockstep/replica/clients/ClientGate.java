@@ -129,6 +129,11 @@ public final class ClientGate implements ClientListener.Handler {
   }
 
   @Override
+  public void onLongMessage(ClientConnection connection, int bytes) {
+    lane(connection).onLongMessage(connection, bytes);
+  }
+
+  @Override
   public void onReadComplete(ClientConnection connection) {
     // The lane hands over what all its connections brought.
   }

@@ -23,7 +23,8 @@ import java.util.function.LongSupplier;
 /**
  * One client loop: what its connections bring in a turn goes to the protocol loop in one bundle,
  * and what they are answered comes in one. Decides which of them are read: none while too many
- * requests wait, none that is over its budget, none that does not read its replies. On its loop.
+ * requests wait, none that is over its budget, none that does not read its replies, none whose long
+ * request must wait. On its loop.
  */
 public final class ClientLane {
   /**
@@ -72,6 +73,7 @@ public final class ClientLane {
   private final RequestHandover handover;
   private final ReplicaCounters counters;
   private final Penalties<ClientConnection> penalties;
+  private final LongRequests longRequests;
   private final Set<ClientConnection> connections = new LinkedHashSet<>();
 
   /** Those that let too many replies pile up. */
@@ -104,6 +106,7 @@ public final class ClientLane {
     this.handover = handover;
     this.counters = counters;
     penalties = new Penalties<>(clock);
+    longRequests = new LongRequests(loop, handover, counters, this::review);
     this.clock = clock;
   }
 
@@ -117,6 +120,7 @@ public final class ClientLane {
   void remove(ClientConnection connection) {
     connections.remove(connection);
     penalties.forget(connection);
+    longRequests.forget(connection);
     questionsPaidAt.remove(connection);
     unreadable.remove(connection);
   }
@@ -124,6 +128,10 @@ public final class ClientLane {
   /** A message of the connection arrived, whatever it is. */
   void onMessage(ClientConnection connection) {
     hold(connection, penalties.onMessage(connection));
+  }
+
+  void onLongMessage(ClientConnection connection, int bytes) {
+    longRequests.onBegun(connection, bytes);
   }
 
   /** The client sent more than it may, or what makes no sense: it is not even read for a while. */
@@ -165,7 +173,10 @@ public final class ClientLane {
 
   private void review(ClientConnection connection) {
     connection.setAutoRead(
-        !paused && !penalties.isHeld(connection) && !unreadable.contains(connection));
+        !paused
+            && !penalties.isHeld(connection)
+            && !unreadable.contains(connection)
+            && !longRequests.isWaiting(connection));
   }
 
   /** Takes a request; it goes over at the end of the turn. */
@@ -183,17 +194,18 @@ public final class ClientLane {
   private void endTurnSoon() {
     if (!scheduled) {
       scheduled = true;
-      loop.execute(this::endOfTurn);
+      long began = clock.getAsLong();
+      loop.execute(() -> endOfTurn(began));
     }
   }
 
-  private void endOfTurn() {
+  private void endOfTurn(long began) {
     scheduled = false;
     List<Incoming> bundle = requests;
     requests = new ArrayList<>(Math.max(16, bundle.size()));
     List<Runnable> first = errands;
     errands = new ArrayList<>();
-    boolean tooMany = handover.hand(first, bundle);
+    boolean tooMany = handover.hand(first, bundle, () -> clock.getAsLong() - began);
     if (tooMany && !paused) {
       paused = true;
       counters.clientsPaused();

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -64,7 +65,14 @@ public final class ClientRoutes {
   /** Runs something with the replica's contact server, within a turn. */
   private final Consumer<Consumer<ContactServer>> contacts;
 
-  public ClientRoutes(Consumer<Consumer<ContactServer>> contacts) {
+  private final BiConsumer<ClientId, Boolean> gone;
+
+  /**
+   * @param gone told when a client has lost its last connection, and with false of its first
+   */
+  public ClientRoutes(
+      Consumer<Consumer<ContactServer>> contacts, BiConsumer<ClientId, Boolean> gone) {
+    this.gone = gone;
     this.contacts = contacts;
   }
 
@@ -73,6 +81,9 @@ public final class ClientRoutes {
     Route route = routeOrNull(connection);
     if (route == null) {
       Route fresh = new Route(connection);
+      if (!routes.containsKey(connection.client())) {
+        gone.accept(connection.client(), false);
+      }
       routes.computeIfAbsent(connection.client(), any -> new ArrayList<>(2)).add(fresh);
       contacts.accept(server -> server.onConnected(fresh));
       route = fresh;
@@ -101,6 +112,9 @@ public final class ClientRoutes {
       routes.computeIfPresent(
           connection.client(), (any, its) -> its.remove(route) && its.isEmpty() ? null : its);
       contacts.accept(server -> server.onDisconnected(route));
+      if (!routes.containsKey(connection.client())) {
+        gone.accept(connection.client(), true);
+      }
     }
   }
 

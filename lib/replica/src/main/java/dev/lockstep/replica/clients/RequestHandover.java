@@ -4,47 +4,83 @@ import dev.lockstep.replica.clients.RequestIntake.Incoming;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
- * From the client loops to the protocol loop: bundles of requests, and how many wait there. Any
+ * From the client loops to the protocol loop: bundles of requests, and how much waits there. Any
  * thread.
  */
 public final class RequestHandover {
+  /** The protocol loop's side. */
+  public interface Core {
+    /** On the protocol loop. */
+    void onRequests(List<Incoming> requests);
+
+    /** The next requests have waited so many nanoseconds since they were read. On that loop. */
+    default void onIntakeLag(long nanos) {}
+
+    /** Whether long requests should stay unread for now. Any thread. */
+    default boolean hasEnoughWork() {
+      return false;
+    }
+  }
+
   /** Requests that may wait for the protocol loop before client loops stop reading. */
   static final int WAITING_HIGH = 32_768;
 
   /** Requests below which client loops read again. */
   static final int WAITING_LOW = 8_192;
 
+  /** Connections that may wait with a long request. Each holds a read buffer meanwhile. */
+  static final int UNREAD_MOST = 4_096;
+
+  /** A request counts once more for each so many bytes. */
+  private static final int UNIT_BYTES = 1 << 10;
+
+  /** A shorter wait is no sign of load. */
+  private static final long LAG_NANOS = 10_000_000;
+
   private final Executor protocol;
-  private final Consumer<List<Incoming>> onRequests;
+  private final Core core;
   private final AtomicInteger waiting = new AtomicInteger();
+  private final AtomicInteger unread = new AtomicInteger();
 
   /**
    * @param protocol the protocol loop
-   * @param onRequests called there
    */
-  public RequestHandover(Executor protocol, Consumer<List<Incoming>> onRequests) {
+  public RequestHandover(Executor protocol, Core core) {
     this.protocol = protocol;
-    this.onRequests = onRequests;
+    this.core = core;
   }
 
   /**
-   * Hands a bundle over. Returns whether so many wait now that no more should be read.
+   * Hands a bundle over. Returns whether so much waits now that no more should be read.
    *
    * @param errands run there before the requests are taken, and count as requests
+   * @param waited nanoseconds since the first of them was read
    */
-  boolean hand(List<Runnable> errands, List<Incoming> bundle) {
-    int size = errands.size() + bundle.size();
+  boolean hand(List<Runnable> errands, List<Incoming> bundle, LongSupplier waited) {
+    int size = errands.size() + units(bundle);
     boolean tooMany = waiting.addAndGet(size) > WAITING_HIGH;
     protocol.execute(
         () -> {
+          long lag = waited.getAsLong();
+          if (lag > LAG_NANOS) {
+            core.onIntakeLag(lag);
+          }
           errands.forEach(Runnable::run);
-          onRequests.accept(bundle);
+          core.onRequests(bundle);
           waiting.addAndGet(-size);
         });
     return tooMany;
+  }
+
+  private static int units(List<Incoming> bundle) {
+    int units = 0;
+    for (Incoming each : bundle) {
+      units += 1 + each.request().request().operation().length() / UNIT_BYTES;
+    }
+    return units;
   }
 
   /** Whether this is the protocol loop. */
@@ -55,5 +91,15 @@ public final class RequestHandover {
   /** Whether there is room for more again. */
   boolean hasRoom() {
     return waiting.get() <= WAITING_LOW;
+  }
+
+  /** Whether a long request may be read. If too many wait, the core takes or refuses some. */
+  boolean takesLongRequests() {
+    return hasRoom() && (!core.hasEnoughWork() || unread.get() > UNREAD_MOST);
+  }
+
+  /** So many more connections wait with a long request. */
+  void countUnread(int more) {
+    unread.addAndGet(more);
   }
 }

@@ -1,11 +1,9 @@
 package dev.lockstep.replica.health;
 
-import com.sun.management.UnixOperatingSystemMXBean;
 import dev.lockstep.network.NetworkLimits;
 import dev.lockstep.protocol.replica.ReplicaConfig;
 import dev.lockstep.protocol.replica.requests.RequestBudgets;
 import dev.lockstep.protocol.view.View;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,32 +12,25 @@ import java.util.List;
  * operator hears of it at the start, and not in the worst minute.
  */
 final class Resources {
-  /** Segments, checkpoints, listeners, epoll, jars. */
-  private static final int OTHER_DESCRIPTORS = 200;
-
   private Resources() {}
 
   /**
    * Bytes that budgets allow to be held at the same time, without the service: what waits to be
-   * sent to clients and peers, requests of peers, and of sixteen clients that fill theirs,
-   * decisions and replies that are kept.
+   * sent to clients and peers, requests of peers, pending requests and reads, decisions and replies
+   * that are kept.
    */
   static long heapBytes(View view, ReplicaConfig.Budgets budgets) {
     long peers = view.size() - 1L;
     return NetworkLimits.forClients(view.limits()).outboundBytesOfAll()
         + peers * (NetworkLimits.forPeers().outboundBytes() + budgets.peerBytes())
-        + 16 * RequestBudgets.of(view.limits(), 0, 0).clientBytes()
+        + 2 * RequestBudgets.of(view.limits(), 0, 0).totalBytes()
         + budgets.logBytes()
         + view.limits().replyCacheBytes();
   }
 
   /** One for each connection that may be there, and the files. */
-  static long descriptors(View view) {
-    NetworkLimits clients = NetworkLimits.forClients(view.limits());
-    return (long) clients.connections()
-        + clients.unauthenticated()
-        + NetworkLimits.forPeers().unauthenticated()
-        + OTHER_DESCRIPTORS;
+  static long descriptors() {
+    return NetworkLimits.forClients().connections() + (long) NetworkLimits.OTHER_DESCRIPTORS;
   }
 
   /** What the log may come to, if all batches are full, before checkpoints cut it. */
@@ -60,18 +51,11 @@ final class Resources {
                   .formatted(heap >> 20, heapBytes(view, budgets) >> 20)
               + " more (-Xmx), or lower the budgets in replica.yaml");
     }
-    if (descriptors < descriptors(view)) {
+    if (descriptors < descriptors()) {
       found.add(
           "%d files and connections may be open, and %d may be needed: raise the limit (ulimit -n)"
-              .formatted(descriptors, descriptors(view)));
+              .formatted(descriptors, descriptors()));
     }
     return found;
-  }
-
-  /** The limit of this process; a large number where nobody knows. */
-  static long descriptorLimit() {
-    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-        ? unix.getMaxFileDescriptorCount()
-        : Long.MAX_VALUE;
   }
 }

@@ -66,7 +66,8 @@ public record StatusPage(Instant started, Consumer<ObjectNode> service, @Nullabl
           Condition.Code.LINK_BROKEN,
           Condition.Code.LINK_POOR,
           Condition.Code.OTHER_GENERATION,
-          Condition.Code.CLONED);
+          Condition.Code.CLONED,
+          Condition.Code.LIMIT_REACHED);
 
   public ObjectNode forClients(ReplicaStatus now, Supplier<GroupStanding> group) {
     ObjectNode json = whole(now, group).retain(KEYS_FOR_CLIENTS);

@@ -3,6 +3,7 @@ package dev.lockstep.replica.health;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.network.ClientListener;
+import dev.lockstep.network.NetworkLimits;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ReplicaStatus;
 import dev.lockstep.replica.access.Revocations;
@@ -147,7 +148,10 @@ public final class Upkeep {
   private void foresee() {
     View view = cluster.view();
     Resources.shortages(
-            view, settings.budgets(), Runtime.getRuntime().maxMemory(), Resources.descriptorLimit())
+            view,
+            settings.budgets(),
+            Runtime.getRuntime().maxMemory(),
+            NetworkLimits.descriptorLimit())
         .forEach(shortage -> LOG.warn("replica {}: {}", self, shortage));
     long log = Resources.logBytes(view, cluster.checkpointPeriod());
     if (space.bytes() < log) {

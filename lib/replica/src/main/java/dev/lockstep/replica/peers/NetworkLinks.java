@@ -40,7 +40,7 @@ public final class NetworkLinks implements Links {
   private final ServiceReplica.Builder given;
 
   private final ReplicaThreads threads;
-  private final ClientRoutes routes = new ClientRoutes(this::withServer);
+  private final ClientRoutes routes = new ClientRoutes(this::withServer, this::setGone);
   private final Relay relay = new Relay();
   private final PeerLinks peers;
   private final GroupContacts contacts;
@@ -99,6 +99,10 @@ public final class NetworkLinks implements Links {
 
   private void withServer(Consumer<ContactServer> event) {
     protocol.feed(core -> event.accept(server));
+  }
+
+  private void setGone(ClientId client, boolean isGone) {
+    protocol.feed(core -> core.setGone(client, isGone));
   }
 
   private void send(int peer, ContactFrame frame) {

@@ -110,6 +110,11 @@ public final class ReplicaNetwork {
       }
 
       @Override
+      public String organisationOf(Endorsement claims) {
+        return of.organisationOf(claims.authority());
+      }
+
+      @Override
       public boolean isRevoked(ClientId client, Endorsement claims) {
         return of.isRevoked(client, claims, revoked);
       }
@@ -149,6 +154,7 @@ public final class ReplicaNetwork {
             trust,
             NetworkLimits.forClients(cluster.limits())
                 .withinHeap(Runtime.getRuntime().maxMemory())
+                .withinDescriptors(NetworkLimits.descriptorLimit())
                 .withConnectionsPerClient(CONNECTIONS_PER_CLIENT)),
         handler,
         counters);

@@ -17,6 +17,7 @@ import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.assembly.LoopPorts;
 import dev.lockstep.replica.checkpoints.CheckpointEvents;
 import dev.lockstep.replica.checkpoints.TransferProgress;
+import dev.lockstep.replica.clients.RequestHandover;
 import dev.lockstep.replica.clients.RequestIntake.Asking;
 import dev.lockstep.replica.clients.RequestIntake.Incoming;
 import dev.lockstep.replica.clients.SignatureWorker;
@@ -48,7 +49,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Before the start and once the replica has stopped events are dropped.
  */
-public final class ProtocolLoop implements CheckpointEvents {
+public final class ProtocolLoop implements CheckpointEvents, RequestHandover.Core {
   private static final Logger LOG = LoggerFactory.getLogger(ProtocolLoop.class);
 
   /** A timer fires no sooner than this after it is set. */
@@ -85,6 +86,8 @@ public final class ProtocolLoop implements CheckpointEvents {
 
   /** As of the end of the last turn, for other threads. */
   private volatile CoreStatus status;
+
+  private volatile boolean hasEnoughWork;
 
   private final Set<Integer> connected = ConcurrentHashMap.newKeySet();
 
@@ -253,6 +256,7 @@ public final class ProtocolLoop implements CheckpointEvents {
 
   private void closeTurn() {
     status = replica.status();
+    hasEnoughWork = replica.hasEnoughWork();
     if (transfer.isRunning()) {
       transfer.look(status.transfer(), status.lastDelivered());
     }
@@ -320,7 +324,18 @@ public final class ProtocolLoop implements CheckpointEvents {
     feed(core -> core.onDisconnect(peer));
   }
 
+  @Override
+  public boolean hasEnoughWork() {
+    return hasEnoughWork;
+  }
+
+  @Override
+  public void onIntakeLag(long nanos) {
+    feed(core -> core.onIntakeLag(nanos / 1000));
+  }
+
   /** Requests of one turn of a client loop. */
+  @Override
   public void onRequests(List<Incoming> requests) {
     feed(
         core -> {

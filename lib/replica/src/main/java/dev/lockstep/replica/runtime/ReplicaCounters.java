@@ -46,6 +46,7 @@ public final class ReplicaCounters {
   private final LongAdder clientsHeld = new LongAdder();
   private final LongAdder clientsUnread = new LongAdder();
   private final LongAdder clientsPaused = new LongAdder();
+  private final LongAdder longRequestsWaited = new LongAdder();
   private final LongAdder serviceExceptions = new LongAdder();
   private final LongAdder timerFailures = new LongAdder();
   private final LongAdder damagedPieces = new LongAdder();
@@ -136,6 +137,14 @@ public final class ReplicaCounters {
     clientsUnread.increment();
   }
 
+  public void longRequestWaits() {
+    longRequestsWaited.increment();
+  }
+
+  public long longRequestsThatWaited() {
+    return longRequestsWaited.sum();
+  }
+
   public void clientsPaused() {
     clientsPaused.increment();
   }
@@ -158,7 +167,7 @@ public final class ReplicaCounters {
   }
 
   /** How often the event was counted, whoever caused it. */
-  long total(Event event) {
+  public long total(Event event) {
     long sum = otherEvents[event.ordinal()].sum();
     for (Peer peer : peers.values()) {
       sum += peer.events[event.ordinal()].sum();
@@ -210,6 +219,9 @@ public final class ReplicaCounters {
         .register(registry);
     counter("lockstep.client.unread", clientsUnread)
         .description("Pauses in reading from a client that left replies unread")
+        .register(registry);
+    counter("lockstep.client.deferred", longRequestsWaited)
+        .description("Long requests that waited unread while the group had enough work")
         .register(registry);
     counter("lockstep.client.paused", clientsPaused)
         .description("Pauses in reading from all clients while the protocol was behind")

@@ -63,7 +63,7 @@ class ClientGateTest {
   private final TestLoop two = new TestLoop();
   private final List<Incoming> arrived = new ArrayList<>();
   private final List<RequestIntake.Asking> questions = new ArrayList<>();
-  private final ClientRoutes routes = new ClientRoutes(event -> {});
+  private final ClientRoutes routes = new ClientRoutes(event -> {}, (client, isGone) -> {});
   private final ClientGate gate =
       new ClientGate(
           protocol.loop(),

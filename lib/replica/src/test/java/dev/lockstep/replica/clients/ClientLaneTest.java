@@ -29,10 +29,29 @@ class ClientLaneTest {
 
   private final List<List<Incoming>> bundles = new ArrayList<>();
   private long now = 1;
+  private long lag;
+  private boolean hasEnoughWork;
   private final ClientLane lane =
       new ClientLane(
           loop.loop(),
-          new RequestHandover(protocol::add, bundles::add),
+          new RequestHandover(
+              protocol::add,
+              new RequestHandover.Core() {
+                @Override
+                public void onRequests(List<Incoming> requests) {
+                  bundles.add(requests);
+                }
+
+                @Override
+                public void onIntakeLag(long nanos) {
+                  lag = nanos;
+                }
+
+                @Override
+                public boolean hasEnoughWork() {
+                  return hasEnoughWork;
+                }
+              }),
           new ReplicaCounters(0),
           () -> now);
   private final FakeConnection alice = connect(ALICE);
@@ -182,5 +201,56 @@ class ClientLaneTest {
     assertThat(alice.sent)
         .extracting(each -> each.length > 1000)
         .containsExactly(true, true, false, false, true);
+  }
+
+  @Test
+  void longRequestsStayUnreadWhileTheGroupHasEnoughWork() {
+    hasEnoughWork = true;
+    lane.onLongMessage(alice, 99_000);
+    loop.advanceMillis(50);
+    assertThat(alice.isRead).isFalse();
+    assertThat(bob.isRead).isTrue();
+
+    hasEnoughWork = false;
+    loop.advanceMillis(2);
+
+    assertThat(alice.isRead).isTrue();
+  }
+
+  @Test
+  void aBurstOfLongRequestsBeginsRoundByRound() {
+    lane.onLongMessage(alice, LongRequests.ROUND_BYTES);
+    lane.onLongMessage(bob, 99_000);
+    assertThat(alice.isRead).isTrue();
+    assertThat(bob.isRead).isFalse();
+
+    loop.advanceMillis(1);
+
+    assertThat(bob.isRead).isTrue();
+  }
+
+  @Test
+  void theOldestLongRequestIsReadWhenTooManyWait() {
+    hasEnoughWork = true;
+    lane.onLongMessage(alice, 99_000);
+    lane.onLongMessage(bob, 99_000);
+    for (int i = 1; i < RequestHandover.UNREAD_MOST; i++) {
+      lane.onLongMessage(connect(new ClientId(1, i)), 99_000);
+    }
+
+    loop.advanceMillis(2);
+
+    assertThat(alice.isRead).isTrue();
+    assertThat(bob.isRead).isFalse();
+  }
+
+  @Test
+  void theCoreLearnsHowLongRequestsHaveWaitedHere() {
+    lane.take(request(ALICE, 1));
+    loop.run();
+    now += 300_000_000;
+    runProtocol();
+
+    assertThat(lag).isEqualTo(300_000_000);
   }
 }

@@ -21,7 +21,7 @@ class ResourcesTest {
   @Test
   void saysWhatMayBecomeScarce() {
     long heap = Resources.heapBytes(view, budgets);
-    long descriptors = Resources.descriptors(view);
+    long descriptors = Resources.descriptors();
     assertThat(Resources.shortages(view, budgets, heap, descriptors)).isEmpty();
     assertThat(Resources.shortages(view, budgets, heap - 1, descriptors - 1))
         .satisfiesExactly(
@@ -32,6 +32,6 @@ class ResourcesTest {
   @Test
   void defaultsFitIntoAGibibyteOrTwo() {
     assertThat(Resources.heapBytes(view, budgets)).isLessThan(2L << 30);
-    assertThat(Resources.descriptors(view)).isLessThan(8192);
+    assertThat(Resources.descriptors()).isLessThan(16_384);
   }
 }

@@ -173,7 +173,7 @@ class ProtocolLoopTest {
   private final FreeSpace space = new FreeSpace(0, freeBytes::get, command -> false);
   private final FailStop failStop = new FailStop(0, () -> {});
   private final ReplicaCounters counters = new ReplicaCounters(0);
-  private final ClientRoutes routes = new ClientRoutes(event -> {});
+  private final ClientRoutes routes = new ClientRoutes(event -> {}, (client, isGone) -> {});
 
   /** Only the clients are there. */
   private final Links links =

@@ -1,0 +1,97 @@
+package dev.lockstep.replica.clients;
+
+import dev.lockstep.network.ClientConnection;
+import dev.lockstep.replica.runtime.ReplicaCounters;
+import io.netty.channel.EventLoop;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The connections of one client loop whose next message is long, in the order of arrival (RULES
+ * 65). While the group has enough work, such a message stays in the network, where it costs the
+ * replica nothing. On its loop.
+ */
+@NullMarked
+final class LongRequests {
+  /**
+   * So many bytes may begin in one round of the loop. Otherwise a burst would begin all at once,
+   * before the core has seen any of it.
+   */
+  static final int ROUND_BYTES = 1 << 20;
+
+  private static final long LOOK_MILLIS = 2;
+
+  private final EventLoop loop;
+  private final RequestHandover handover;
+  private final ReplicaCounters counters;
+  private final Consumer<ClientConnection> review;
+
+  /** With the length of its message. */
+  private final Map<ClientConnection, Integer> unread = new LinkedHashMap<>();
+
+  private long begunBytes;
+  private boolean isScheduled;
+
+  /**
+   * @param review told when a connection begins or ends to wait
+   */
+  LongRequests(
+      EventLoop loop,
+      RequestHandover handover,
+      ReplicaCounters counters,
+      Consumer<ClientConnection> review) {
+    this.loop = loop;
+    this.handover = handover;
+    this.counters = counters;
+    this.review = review;
+  }
+
+  void onBegun(ClientConnection connection, int bytes) {
+    boolean isTaken = handover.takesLongRequests();
+    if (isTaken && unread.isEmpty() && begunBytes < ROUND_BYTES) {
+      begunBytes += bytes;
+    } else {
+      if (!isTaken) {
+        counters.longRequestWaits();
+      }
+      unread.put(connection, bytes);
+      handover.countUnread(1);
+      review.accept(connection);
+    }
+    scheduleRound();
+  }
+
+  boolean isWaiting(ClientConnection connection) {
+    return unread.containsKey(connection);
+  }
+
+  void forget(ClientConnection connection) {
+    if (unread.remove(connection) != null) {
+      handover.countUnread(-1);
+    }
+  }
+
+  /** A scheduled task runs only after the next look at the sockets. */
+  private void scheduleRound() {
+    if (!isScheduled && (begunBytes > 0 || !unread.isEmpty())) {
+      isScheduled = true;
+      loop.schedule(this::nextRound, begunBytes > 0 ? 0 : LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void nextRound() {
+    isScheduled = false;
+    begunBytes = 0;
+    while (!unread.isEmpty() && begunBytes < ROUND_BYTES && handover.takesLongRequests()) {
+      Map.Entry<ClientConnection, Integer> first = unread.entrySet().iterator().next();
+      ClientConnection connection = first.getKey();
+      begunBytes += first.getValue();
+      forget(connection);
+      review.accept(connection);
+    }
+    scheduleRound();
+  }
+}
