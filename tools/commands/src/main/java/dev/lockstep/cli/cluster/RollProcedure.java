@@ -280,6 +280,7 @@ final class RollProcedure {
       ProcessSpec process = process(replica, true);
       String code = fingerprint(replica);
       Optional<ServiceRecord> earlier = earlierCode(replica);
+      int clients = waits.clients(replica.id());
       long stoppedAt = System.nanoTime();
       if (!processes.restart(process, Duration.ofSeconds(timeout))) {
         CommandFailure failure = fallBack(replica, earlier, processes);
@@ -293,6 +294,7 @@ final class RollProcedure {
                     + " replicas %s; see its replica.log. The others were left alone")
                 .formatted(replica.id(), timeout, before.available()));
       }
+      waits.awaitClients(replica.id(), clients);
       waits.outwaitLease(replica.id());
       if (!before.available().isEmpty() && !fingerprint(replica).equals(code)) {
         Thread.sleep(RepairCommand.COMPARISON.toMillis());

@@ -94,6 +94,7 @@ final class SupervisedRoll {
       if (before.isEssential()) {
         waits.say(id, "every quorum needs it, so clients wait while it restarts");
       }
+      int clients = waits.clients(id);
       long stoppedAt = System.nanoTime();
       boolean hasNewCode = restart(id);
       if (!waits.hasCaughtUp(before, timeout)) {
@@ -103,6 +104,7 @@ final class SupervisedRoll {
                 + before.available());
       }
       waits.say(id, "takes part");
+      waits.awaitClients(id, clients);
       pause.after(id, stoppedAt);
       waits.outwaitLease(id);
       if (hasNewCode) {

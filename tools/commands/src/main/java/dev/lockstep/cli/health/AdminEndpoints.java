@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -32,6 +33,11 @@ public record AdminEndpoints(ClusterDirectory directory, List<LocalReplica> repl
       answers.put(replica.id(), replica.ask());
     }
     return new Sighting() {
+      @Override
+      public Set<Integer> replicas() {
+        return answers.keySet();
+      }
+
       @Override
       public AdminClient.Answer answer(int replica) {
         return Objects.requireNonNull(answers.get(replica));

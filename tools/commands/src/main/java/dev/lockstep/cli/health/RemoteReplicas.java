@@ -11,6 +11,7 @@ import dev.lockstep.launch.ProgressWatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -44,6 +45,11 @@ public final class RemoteReplicas implements ReplicaSource, AutoCloseable {
   public Sighting look() {
     GroupSurvey survey = survey();
     return new Sighting() {
+      @Override
+      public Set<Integer> replicas() {
+        return survey.statuses().keySet();
+      }
+
       @Override
       public AdminClient.Answer answer(int replica) {
         return new AdminClient.Answer(survey.statuses().get(replica), null);

@@ -6,6 +6,7 @@ import dev.lockstep.launch.ProgressWatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -14,6 +15,9 @@ import org.jspecify.annotations.NullMarked;
 public interface ReplicaSource {
   /** What the replicas have said at one moment. */
   interface Sighting {
+    /** Those that may have an answer. */
+    Set<Integer> replicas();
+
     AdminClient.Answer answer(int replica);
 
     /** Empty if the replica itself would have to tell, and is not ready. */

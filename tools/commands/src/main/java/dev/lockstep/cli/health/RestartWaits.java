@@ -15,12 +15,17 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** The waits before and after the restart of one replica. */
 @NullMarked
 public record RestartWaits(ReplicaSource source, PrintWriter out) {
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** Longer than a client's longest pause between two attempts, and one attempt. */
+  private static final Duration CLIENTS_PATIENCE = Duration.ofSeconds(12);
 
   /**
    * Waits until the replica may be stopped: others may be just coming back.
@@ -90,6 +95,60 @@ public record RestartWaits(ReplicaSource source, PrintWriter out) {
       pause();
     }
     return false;
+  }
+
+  /** How many client identities are connected to it. */
+  public int clients(int id) throws IOException {
+    return status(id).path("clients").asInt();
+  }
+
+  /**
+   * Waits until its clients are back, because they need it while the next replica is away. Some may
+   * have ended meanwhile, so it needs no more than another replica has, and waits only while more
+   * arrive.
+   *
+   * @param before how many it had before its restart
+   */
+  public void awaitClients(int id, int before) throws IOException, InterruptedException {
+    awaitClients(id, before, CLIENTS_PATIENCE);
+  }
+
+  void awaitClients(int id, int before, Duration patience)
+      throws IOException, InterruptedException {
+    long began = System.nanoTime();
+    long roseAt = began;
+    int most = 0;
+    boolean isAnnounced = false;
+    while (true) {
+      ReplicaSource.Sighting now = source.look();
+      int back = clients(now, id).findAny().orElse(0);
+      int ofOthers =
+          now.replicas().stream()
+              .filter(other -> other != id)
+              .flatMapToInt(other -> clients(now, other))
+              .max()
+              .orElse(before);
+      int wanted = Math.min(before, ofOthers);
+      if (back >= wanted - wanted / 100) {
+        return;
+      } else if (back > most) {
+        most = back;
+        roseAt = System.nanoTime();
+      } else if (System.nanoTime() - roseAt > patience.toNanos()) {
+        say(id, "only %d of its %d clients are back, and no more arrive".formatted(back, wanted));
+        return;
+      }
+      if (!isAnnounced && System.nanoTime() - began > QUIET_NANOS) {
+        isAnnounced = true;
+        say(id, "waits for its clients: %d of %d are back".formatted(back, wanted));
+      }
+      pause();
+    }
+  }
+
+  private static IntStream clients(ReplicaSource.Sighting now, int id) {
+    return Stream.ofNullable(now.answer(id).statusOrNull())
+        .mapToInt(status -> status.path("clients").asInt());
   }
 
   /** For so long after its restart a replica cannot help to replace the leader (RULES 47). */
