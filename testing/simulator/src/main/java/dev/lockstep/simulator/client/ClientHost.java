@@ -335,6 +335,11 @@ final class ClientHost implements ClientActions, ContactClient.Host {
   // ---- what the core wants
 
   @Override
+  public boolean isConnected(int replica) {
+    return replica >= world.replicas() || !network.isCut(world.clientEndpoint(place), replica);
+  }
+
+  @Override
   public void send(int replica, Message.ClientRequest message) {
     issue(message.request());
     network.send(world.clientEndpoint(place), replica, message);

@@ -145,7 +145,15 @@ public final class ClientNode implements SimClient {
 
   /** The process crashes and another one takes over, which closes the session of the first. */
   public void restart() {
-    long[] closes = host.sessions();
+    restart(host.sessions());
+  }
+
+  /** The process ends without a word, and the next one knows nothing of its sessions. */
+  public void vanish() {
+    restart(new long[host.sessions().length]);
+  }
+
+  private void restart(long[] closes) {
     host.stop();
     for (Call call : List.copyOf(pending.values())) {
       onUnknown(call.id, "restart");

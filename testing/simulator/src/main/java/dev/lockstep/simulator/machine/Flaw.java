@@ -155,4 +155,12 @@ public interface Flaw {
   default boolean checksAccepts() {
     return true;
   }
+
+  /**
+   * Whether a port accepts connections ahead of their handshakes, and dialers give way to a busy
+   * one. If not, each connection waits in the kernel for its turn, also after it was given up.
+   */
+  default boolean drainsKernelQueue() {
+    return true;
+  }
 }

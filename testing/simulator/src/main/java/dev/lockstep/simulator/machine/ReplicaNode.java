@@ -1,5 +1,6 @@
 package dev.lockstep.simulator.machine;
 
+import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.view.CertifiedView;
@@ -314,5 +315,10 @@ public final class ReplicaNode {
         + (process == null
             ? ""
             : " " + (process.isListening() ? process.replica().inspect().describe() : "starting"));
+  }
+
+  /** The client has lost its connection to this running replica, or has one again. */
+  public void setGone(ClientId client, boolean isGone) {
+    process().tell(core -> core.setGone(client, isGone));
   }
 }

@@ -467,7 +467,7 @@ public final class SimNetwork {
 
   private void announceClosed(int replica, int peer) {
     boolean cares = replica < world.replicas() || world.config().origin().contacts();
-    if (closesLinks && replica != peer && cares) {
+    if (closesLinks && replica != peer && peer < world.replicas() && cares) {
       world.schedule(
           world.now() + link(peer, replica).base,
           new EventQueue.Event() {
@@ -479,7 +479,7 @@ public final class SimNetwork {
     }
   }
 
-  boolean isCut(int from, int to) {
+  public boolean isCut(int from, int to) {
     return link(from, to).cut > 0;
   }
 
@@ -510,7 +510,7 @@ public final class SimNetwork {
     link(from, to).dead = true;
   }
 
-  /** Cuts or mends the channel between two replicas, for scripts. */
+  /** Cuts or mends the channel between two endpoints, for scripts. */
   public void setCut(int a, int b, boolean cut) {
     link(a, b).cut = cut ? 1 : 0;
     link(b, a).cut = cut ? 1 : 0;

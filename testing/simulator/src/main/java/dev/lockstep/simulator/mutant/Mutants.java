@@ -41,7 +41,8 @@ public final class Mutants {
             LeaseMutants.all(),
             ServiceMutants.all(),
             ContactMutants.all(),
-            AccessMutants.all())
+            AccessMutants.all(),
+            CrowdMutants.all())
         .flatMap(List::stream)
         .toList();
   }

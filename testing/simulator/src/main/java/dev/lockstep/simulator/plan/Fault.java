@@ -117,7 +117,12 @@ public enum Fault {
   /** A replica misses a migration that fails, and returns with code in which it succeeds. */
   CORRECTED_CODE("corrected-code"),
   /** Ordered reads run out of memory on one replica. */
-  FAILED_READ("failed-read");
+  FAILED_READ("failed-read"),
+  /**
+   * Thousands of clients lose their connections and return at once, some send more than slow
+   * replicas can hold, and others end without closing their sessions. It takes a whole run.
+   */
+  CROWD("crowd");
 
   private final String label;
 

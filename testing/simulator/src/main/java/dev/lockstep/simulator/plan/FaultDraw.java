@@ -31,7 +31,8 @@ final class FaultDraw {
           Fault.UNCONFIRMED,
           Fault.HANDOVER,
           Fault.KEY_RETRY,
-          Fault.FAILED_READ);
+          Fault.FAILED_READ,
+          Fault.CROWD);
 
   /** Those that a run has for good; they count against f, and are drawn with the adversaries. */
   private static final Set<Fault> PERMANENT = EnumSet.of(Fault.WRONG_CLOCK, Fault.GONE);
@@ -65,6 +66,9 @@ final class FaultDraw {
     }
     if (fault == Fault.STRANDED) {
       return restrictions.adversary() == null && !restrictions.changes() ? 3 : 0;
+    }
+    if (fault == Fault.CROWD) {
+      return restrictions.equals(Restrictions.free()) ? 4 : 0;
     }
     if (fault == Fault.CLOCK_LEAP || fault == Fault.KEY_RETRY) {
       return 8;
@@ -269,7 +273,7 @@ final class FaultDraw {
         at = dice.nextLong(healAt / 4);
         until = healAt;
       }
-      case UNCONFIRMED, HANDOVER -> targets = everybody;
+      case UNCONFIRMED, HANDOVER, CROWD -> targets = everybody;
       case STRANDED -> {
         at = dice.nextLong(healAt / 8);
         amount = between(dice, 1, 2);

@@ -148,6 +148,9 @@ public record RunConfig(
   /** Draws a configuration. */
   public static RunConfig draw(long seed, Restrictions restrictions) {
     RunConfig usual = new RunConfigDraw(seed, restrictions).draw();
+    if (usual.has(Fault.CROWD)) {
+      return CrowdDraw.stage(usual);
+    }
     return TimeDraw.apply(
         PlotDraw.of(usual)
             .orElseGet(

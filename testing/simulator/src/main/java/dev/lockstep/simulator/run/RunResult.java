@@ -36,7 +36,7 @@ public record RunResult(
 
   /** Names of the findings that say that nothing happens any more, not that something wrong did. */
   private static final List<String> LIVENESS =
-      List.of("STALL", "V1", "V2", "V3", "V4", "V5", "V6", "V7", "V8", "V9");
+      List.of("STALL", "V1", "V2", "V3", "V4", "V5", "V6", "V7", "V8", "V9", "V10");
 
   /** Something wrong was done. */
   public boolean isViolated() {

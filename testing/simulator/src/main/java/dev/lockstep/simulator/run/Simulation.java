@@ -84,7 +84,9 @@ public final class Simulation {
     this.config = config;
     int keyedCallers = config.has(Fault.KEY_RETRY) ? 1 : 0;
     int enrolled = config.view().hasAccessPolicy() ? OrganisationWork.CLIENTS : 0;
-    cluster = new Cluster(config, variant, observers, tracer, Map.of(), keyedCallers + enrolled);
+    int crowd = config.has(Fault.CROWD) ? Crowd.CALLERS : 0;
+    cluster =
+        new Cluster(config, variant, observers, tracer, Map.of(), keyedCallers + enrolled + crowd);
     world = cluster.world();
     if (config.seed() % 2 != 0) {
       cluster.network().closeLinksOnFaults();
@@ -321,6 +323,7 @@ public final class Simulation {
                 : new UnconfirmedPlot(cluster, event);
         plot.start();
       }
+      case CROWD -> new Crowd(cluster, event).start();
       case ROLLING_RESTART -> RollingRestart.plan(cluster, event);
       default -> {
         if (event.at() >= config.healAt()) {
