@@ -1,5 +1,6 @@
 package dev.lockstep.network;
 
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -43,14 +44,19 @@ final class Resolver {
   /**
    * Looks up a name.
    *
-   * @param found gets its addresses, none if it has none now; on a thread of the resolver's
+   * @param found gets its addresses, none if it has none now; on a thread of the resolver's, or at
+   *     once if the name is an address
    */
   void resolve(String host, Consumer<InetAddress[]> found) {
-    threads.execute(() -> found.accept(addressesOf(host)));
+    executorFor(host).execute(() -> found.accept(addressesOf(host)));
   }
 
   /** The same past the JVM's cache. The cached address is still better than none. */
   void resolveAfresh(String host, Consumer<InetAddress[]> found) {
+    if (isAddress(host)) {
+      resolve(host, found);
+      return;
+    }
     threads.execute(
         () -> {
           InetAddress[] fresh =
@@ -58,6 +64,15 @@ final class Resolver {
           fresh = fresh.length > 0 ? fresh : addressesOf(host, FreshNames::inHostsFile);
           found.accept(fresh.length > 0 ? fresh : addressesOf(host));
         });
+  }
+
+  /** Thousands of clients in one process must not start a thread each whenever they dial. */
+  private Executor executorFor(String host) {
+    return isAddress(host) ? Runnable::run : threads;
+  }
+
+  private static boolean isAddress(String host) {
+    return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
   }
 
   private InetAddress[] addressesOf(String host) {

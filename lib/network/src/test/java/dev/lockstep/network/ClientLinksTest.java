@@ -150,4 +150,23 @@ class ClientLinksTest {
       }
     }
   }
+
+  @Test
+  void aLongMessageCanStayUnread() throws InterruptedException {
+    try (Service service = new Service(1, NetworkLimits.forClients(), true, Tls.bestProvider());
+        Service.Client client = service.client(0)) {
+      Service.Replica replica = service.replica(0);
+      await("connected", () -> client.connected.equals(Set.of(0)));
+      client.send(0, text("short"));
+      client.next();
+      replica.leavesLongMessages = true;
+
+      client.send(0, new byte[99_000]);
+      await("it has begun", () -> replica.unread != null);
+      assertThat(replica.counters.total(Event.MESSAGES_IN)).isEqualTo(1);
+
+      replica.unread.loop().execute(() -> replica.unread.setAutoRead(true));
+      assertThat(client.next()).hasSize(99_000);
+    }
+  }
 }

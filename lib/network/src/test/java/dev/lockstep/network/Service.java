@@ -59,6 +59,9 @@ final class Service implements AutoCloseable {
 
     volatile Runnable onLeaving = () -> {};
 
+    volatile boolean leavesLongMessages;
+    volatile ClientConnection unread;
+
     Replica(int id) {
       this.id = id;
     }
@@ -105,6 +108,14 @@ final class Service implements AutoCloseable {
       readOn = Thread.currentThread().getName();
       lastClient = connection.client();
       connection.send(message);
+    }
+
+    @Override
+    public void onLongMessage(ClientConnection connection, int bytes) {
+      if (leavesLongMessages) {
+        connection.setAutoRead(false);
+        unread = connection;
+      }
     }
 
     @Override

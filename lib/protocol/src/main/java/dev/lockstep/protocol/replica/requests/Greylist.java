@@ -69,6 +69,9 @@ final class Greylist {
   /** When the time for which each client held up the group will be made good, in microseconds. */
   private final Map<ClientId, Long> late = new Remembering<>();
 
+  /** The same for clients that have held it up only once since then. */
+  private final Map<ClientId, Long> lateOnce = new Remembering<>();
+
   private long deliveredRequests;
 
   Greylist(QuorumSystem quorums) {
@@ -110,12 +113,14 @@ final class Greylist {
 
   /**
    * A proposal waited so long for a request of the client. Returns true if it is greylisted for
-   * that from now on.
+   * that from now on. The first time may be the pause of a machine, and counts only with the next.
    */
   boolean heldUp(ClientId client, long micros, long nowMicros) {
     boolean was = isLate(client, nowMicros);
-    long madeGood = Math.max(nowMicros, late.getOrDefault(client, 0L)) + HELD_UP_PART * micros;
-    late.put(client, Math.min(madeGood, nowMicros + LATE_MICROS_MOST));
+    long owedUntil = Math.max(late.getOrDefault(client, 0L), lateOnce.getOrDefault(client, 0L));
+    long madeGood = Math.max(nowMicros, owedUntil) + HELD_UP_PART * micros;
+    (owedUntil > nowMicros ? late : lateOnce)
+        .put(client, Math.min(madeGood, nowMicros + LATE_MICROS_MOST));
     return !was && isLate(client, nowMicros);
   }
 

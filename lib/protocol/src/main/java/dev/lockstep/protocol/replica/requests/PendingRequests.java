@@ -158,6 +158,7 @@ final class PendingRequests {
           remove(entry, false, nowMicros);
         }
       }
+      setGone(client, true, nowMicros); // a value that names the rest may yet be given up
     }
     return dropped;
   }

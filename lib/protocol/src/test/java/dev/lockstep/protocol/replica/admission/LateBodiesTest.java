@@ -40,6 +40,7 @@ class LateBodiesTest {
     facts.timeouts.onRound(8_000);
     facts.pool.offerDirect(request, 0, 0);
     facts.pool.greylisting().heldUp(request.client(), 1_000_000, 0);
+    facts.pool.greylisting().heldUp(request.client(), 1, 0);
     slot.proposal = new Proposal(new Message.Propose(1, 0, facts.emptyBatch(1, 0), List.of()), 0);
     slot.proposal.owed.put(2, Set.of(request.digest()));
   }

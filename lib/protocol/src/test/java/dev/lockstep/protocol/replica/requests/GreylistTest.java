@@ -149,6 +149,13 @@ class GreylistTest {
   }
 
   @Test
+  void oneLongDelayCountsOnlyWithTheNext() {
+    assertThat(pool.greylisting().heldUp(ALICE, 400_000, 0)).isFalse();
+    assertThat(pool.greylisting().heldUp(ALICE, 400_000, 8_000_000)).isFalse();
+    assertThat(pool.greylisting().heldUp(ALICE, 1000, 9_000_000)).isTrue();
+  }
+
+  @Test
   void whoIsLateNowAndThenIsNot() {
     for (long now = 0; now < 100_000_000; now += Greylist.HELD_UP_PART * 10_000) {
       assertThat(pool.greylisting().heldUp(ALICE, 10_000, now)).isFalse();
