@@ -106,7 +106,7 @@ public final class ClientLane {
     this.handover = handover;
     this.counters = counters;
     penalties = new Penalties<>(clock);
-    longRequests = new LongRequests(loop, handover, counters, this::review);
+    longRequests = new LongRequests(loop, handover, counters, this::review, clock);
     this.clock = clock;
   }
 

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -29,8 +30,11 @@ final class LongRequests {
   private final ReplicaCounters counters;
   private final Consumer<ClientConnection> review;
 
-  /** With the length of its message. */
-  private final Map<ClientConnection, Integer> unread = new LinkedHashMap<>();
+  private final LongSupplier clock;
+
+  private record Unread(int bytes, long sinceNanos) {}
+
+  private final Map<ClientConnection, Unread> unread = new LinkedHashMap<>();
 
   private long begunBytes;
   private boolean isScheduled;
@@ -42,7 +46,9 @@ final class LongRequests {
       EventLoop loop,
       RequestHandover handover,
       ReplicaCounters counters,
-      Consumer<ClientConnection> review) {
+      Consumer<ClientConnection> review,
+      LongSupplier clock) {
+    this.clock = clock;
     this.loop = loop;
     this.handover = handover;
     this.counters = counters;
@@ -57,7 +63,7 @@ final class LongRequests {
       if (!isTaken) {
         counters.longRequestWaits();
       }
-      unread.put(connection, bytes);
+      unread.put(connection, new Unread(bytes, clock.getAsLong()));
       handover.countUnread(1);
       review.accept(connection);
     }
@@ -86,9 +92,12 @@ final class LongRequests {
     isScheduled = false;
     begunBytes = 0;
     while (!unread.isEmpty() && begunBytes < ROUND_BYTES && handover.takesLongRequests()) {
-      Map.Entry<ClientConnection, Integer> first = unread.entrySet().iterator().next();
+      Map.Entry<ClientConnection, Unread> first = unread.entrySet().iterator().next();
       ClientConnection connection = first.getKey();
-      begunBytes += first.getValue();
+      if (begunBytes == 0) {
+        handover.onWaitedUnread(clock.getAsLong() - first.getValue().sinceNanos());
+      }
+      begunBytes += first.getValue().bytes();
       forget(connection);
       review.accept(connection);
     }

@@ -16,7 +16,7 @@ public final class RequestHandover {
     /** On the protocol loop. */
     void onRequests(List<Incoming> requests);
 
-    /** The next requests have waited so many nanoseconds since they were read. On that loop. */
+    /** Requests have waited so many nanoseconds in this replica. On that loop. */
     default void onIntakeLag(long nanos) {}
 
     /** Whether long requests should stay unread for now. Any thread. */
@@ -64,15 +64,25 @@ public final class RequestHandover {
     boolean tooMany = waiting.addAndGet(size) > WAITING_HIGH;
     protocol.execute(
         () -> {
-          long lag = waited.getAsLong();
-          if (lag > LAG_NANOS) {
-            core.onIntakeLag(lag);
-          }
+          report(waited.getAsLong());
           errands.forEach(Runnable::run);
           core.onRequests(bundle);
           waiting.addAndGet(-size);
         });
     return tooMany;
+  }
+
+  /** A long request has waited unread for so many nanoseconds. */
+  void onWaitedUnread(long nanos) {
+    if (nanos > LAG_NANOS) {
+      protocol.execute(() -> report(nanos));
+    }
+  }
+
+  private void report(long nanos) {
+    if (nanos > LAG_NANOS) {
+      core.onIntakeLag(nanos);
+    }
   }
 
   private static int units(List<Incoming> bundle) {

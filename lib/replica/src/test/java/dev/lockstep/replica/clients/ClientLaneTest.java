@@ -212,9 +212,12 @@ class ClientLaneTest {
     assertThat(bob.isRead).isTrue();
 
     hasEnoughWork = false;
+    now += 50_000_000;
     loop.advanceMillis(2);
+    runProtocol();
 
     assertThat(alice.isRead).isTrue();
+    assertThat(lag).isEqualTo(50_000_000);
   }
 
   @Test

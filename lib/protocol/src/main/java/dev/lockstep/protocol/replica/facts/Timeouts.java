@@ -208,7 +208,7 @@ public final class Timeouts {
     return load.micros();
   }
 
-  /** How long a member that shares this load may seem absent, in microseconds. */
+  /** How long a member or a client may seem silent because of that load, in microseconds. */
   public long silenceUnderLoad() {
     return PER_ROUND * load.micros();
   }

@@ -207,7 +207,8 @@ public final class ValueFetcher implements Lacking {
     }
     if (!pool.isSigned()
         && slot.openSince >= 0
-        && (clock.now() - slot.openSince > timeouts.lossAfter(timeouts.base())
+        && (clock.now() - slot.openSince
+                > timeouts.lossAfter(Math.max(timeouts.base(), timeouts.silenceUnderLoad()))
             || clock.now() >= complaintDeadline(slot))) {
       complain(propose, unsent(lacking));
     }
