@@ -126,7 +126,7 @@ class ManyClientsTest {
   }
 
   private static void report(String what, Duration took) {
-    System.out.printf("[measured] %s: %.1f s%n", what, took.toMillis() / 1e3);
+    System.out.println("[measured] %s: %.1f s".formatted(what, took.toMillis() / 1e3));
   }
 
   private static long regency(RunningGroup group) throws IOException {
