@@ -52,6 +52,7 @@
     <module>tools/launch</module>
     <module>tools/report</module>
     <module>tools/load</module>
+    <module>tools/capacity</module>
     <module>tools/grpc</module>
     <module>tools/http</module>
     <module>tools/commands</module>
@@ -314,6 +315,11 @@
       <dependency>
         <groupId>dev.lockstep</groupId>
         <artifactId>lockstep-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-capacity</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
