@@ -17,6 +17,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-capacity</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
     </dependency>

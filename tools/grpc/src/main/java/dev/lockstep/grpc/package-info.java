@@ -1,2 +1,2 @@
-/** Starts and stops the gRPC servers of applications. */
+/** Starts and stops the gRPC servers of applications, and admits their calls. */
 package dev.lockstep.grpc;
