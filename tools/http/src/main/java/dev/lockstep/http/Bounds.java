@@ -3,7 +3,7 @@ package dev.lockstep.http;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a server takes at a time.
+ * What a server takes at a time, from all callers together.
  *
  * @param bodyBytes of one request
  * @param bufferedBytes of all bodies together; as much again is for idempotency keys, and four

@@ -3,6 +3,7 @@ package dev.lockstep.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.lockstep.capacity.Capacity;
 import dev.lockstep.network.HttpRefusal;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
@@ -18,7 +19,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -34,11 +35,12 @@ import org.jspecify.annotations.Nullable;
 final class Dispatcher {
   private static final long BODY_MILLIS = 30_000;
   private static final long DRAIN_MILLIS = 2_000;
+  private static final String BODY_MEMORY = "memory for bodies";
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
   /** Whoever has one token. */
-  private record Caller(Access access, List<Route> routes, IdempotencyKeys keys) {}
+  private record Caller(Access access, List<Route> routes) {}
 
   private final Context loop;
   private final Bounds bounds;
@@ -48,10 +50,10 @@ final class Dispatcher {
   private final Streams streams;
   private final Executor workers;
   private final WebServer.Listener listener;
-
-  private long buffered;
-  private int calls;
-  private int checks;
+  private final IdempotencyKeys keys;
+  private final Capacity checks;
+  private final Capacity calls;
+  private final Capacity bodies;
 
   Dispatcher(
       Context loop,
@@ -69,14 +71,19 @@ final class Dispatcher {
     this.connections = connections;
     this.workers = workers;
     this.listener = listener;
+    keys = new IdempotencyKeys(bounds.bufferedBytes(), System::nanoTime);
+    checks = new Capacity("checks", bounds.calls());
+    calls = new Capacity("calls", bounds.calls());
+    bodies = new Capacity("requests", bounds.bufferedBytes());
     routesByToken.forEach(
-        (token, routes) ->
-            callers.add(
-                new Caller(
-                    access.withToken(token),
-                    List.copyOf(routes),
-                    new IdempotencyKeys(
-                        bounds.bufferedBytes() / routesByToken.size(), System::nanoTime))));
+        (token, routes) -> callers.add(new Caller(access.withToken(token), List.copyOf(routes))));
+  }
+
+  List<Capacity> capacities() {
+    return Stream.concat(
+            connections.entrance.capacities().stream(),
+            Stream.of(checks, calls, bodies, connections.unread, streams.places, keys.memory))
+        .toList();
   }
 
   void handle(HttpServerRequest request) {
@@ -137,7 +144,12 @@ final class Dispatcher {
     private final Caller caller;
     private final long began = System.nanoTime();
     private final List<byte[]> parts = new ArrayList<>();
+    private final List<Capacity.Claim> claims = new ArrayList<>(2);
     private @Nullable User user;
+
+    /** Whose share of the limits it takes: its address, until it has shown a token. */
+    private String identity;
+
     private String name = "none";
     private int size;
     private long timer = -1;
@@ -149,6 +161,7 @@ final class Dispatcher {
 
     Exchange(HttpServerRequest request) {
       this.request = request;
+      identity = request.connection().remoteAddress().hostAddress();
       caller =
           callers.size() == 1
               ? callers.get(0)
@@ -171,18 +184,18 @@ final class Dispatcher {
 
     /** Goes on with the result of a check that takes time. The body waits unread meanwhile. */
     private <T> void after(Supplier<CompletableFuture<T>> check, Consumer<T> next) {
-      if (checks >= bounds.calls()) {
-        throw Problem.busy(checks + " callers wait to be checked, which is the limit.");
+      Capacity.Claim place = checks.claim(identity);
+      if (!place.resize(1)) {
+        throw Problem.full("checks of callers");
       }
-      CompletableFuture<T> result = check.get();
-      checks++;
+      CompletableFuture<T> result = completedFuture(check).thenCompose(Supplier::get);
       isChecking = true;
       request.pause();
       result.whenComplete(
           (value, failure) ->
               loop.runOnContext(
                   now -> {
-                    checks--;
+                    place.close();
                     isChecking = false;
                     guarded(() -> next.accept(result.join()));
                     if (!isChecking) {
@@ -221,7 +234,6 @@ final class Dispatcher {
           methods.add(route.spec.method);
         }
       }
-      connections.requireRoom(request.connection());
       if (methods.isEmpty()) {
         throw Problem.notExecuted(
             404, "unknown-route", "There is no route " + request.path() + ".");
@@ -240,7 +252,6 @@ final class Dispatcher {
     private void authenticate(Route route, Runnable next) {
       name = route.name();
       isStream = route.isStream() && !isHead();
-      connections.requireRoom(request.connection());
       String authorization = request.getHeader("Authorization");
       if (route.spec.isOpen || caller.access.isToken(authorization)) {
         next.run();
@@ -259,18 +270,15 @@ final class Dispatcher {
           });
     }
 
-    /** Keeps the idempotency keys and the streams of users apart. */
+    /** Keeps the idempotency keys and the shares of users apart. */
     private String scope() {
       return user == null ? "" : user.scope();
     }
 
-    private String streamOwner() {
-      return caller.access.token() + scope();
-    }
-
     private void receive(Route route, Map<String, String> variables) {
       if (!route.spec.isOpen) {
-        connections.authenticated(request.connection());
+        identity = (route.spec.isProbe ? name : "") + "\n" + caller.access.token() + scope();
+        connections.admit(request.connection(), identity);
       }
       requireUnderstood(route);
       Map<String, String> query = Request.parseQuery(request.query(), route);
@@ -284,23 +292,16 @@ final class Dispatcher {
       }
       int most = body == null ? 0 : bounds.bodyBytes();
       String length = request.getHeader("Content-Length");
-      requireSize(length == null ? 0 : Long.parseLong(length.strip()), most);
+      long announced = length == null ? 0 : Long.parseLong(length.strip());
+      requireSize(announced, most);
+      reserve(claim(calls), 1, "calls in flight");
+      Capacity.Claim memory = claim(bodies);
+      reserve(memory, announced, BODY_MEMORY);
       if (request.headers().contains("Expect", "100-continue", true)) {
         request.response().writeContinue();
       }
-      timer =
-          loop.owner()
-              .setTimer(
-                  BODY_MILLIS,
-                  id ->
-                      guarded(
-                          () -> {
-                            throw Problem.notExecuted(
-                                408,
-                                "slow-body",
-                                "The body did not arrive within " + BODY_MILLIS / 1000 + " s.");
-                          }));
-      request.handler(part -> guarded(() -> add(part, most)));
+      timer = loop.owner().setTimer(BODY_MILLIS, id -> endSlowBody());
+      request.handler(part -> guarded(() -> add(part, most, announced, memory)));
       request.exceptionHandler(
           e ->
               guarded(
@@ -308,6 +309,26 @@ final class Dispatcher {
                     throw Problem.badRequest("The body is cut off or malformed.");
                   }));
       request.endHandler(end -> guarded(() -> call(route, variables, query)));
+    }
+
+    private Capacity.Claim claim(Capacity capacity) {
+      Capacity.Claim claim = capacity.claim(identity, this::endSlowBody);
+      claims.add(claim);
+      claim.awaitCaller(true);
+      return claim;
+    }
+
+    private void reserve(Capacity.Claim claim, long size, String what) {
+      if (!claim.resize(size)) {
+        throw Problem.full(what);
+      }
+    }
+
+    private void endSlowBody() {
+      guarded(
+          () -> {
+            throw Problem.notExecuted(408, "slow-body", "The body did not arrive in time.");
+          });
     }
 
     private void requireUnderstood(Route route) {
@@ -337,13 +358,10 @@ final class Dispatcher {
       }
     }
 
-    /** Bytes count as they arrive, so a caller cannot reserve memory by announcing them. */
-    private void add(Buffer part, int most) {
+    /** A chunked body announces no length, so it counts as it arrives. */
+    private void add(Buffer part, int most, long announced, Capacity.Claim memory) {
       requireSize((long) size + part.length(), most);
-      if (buffered + part.length() > bounds.bufferedBytes()) {
-        throw Problem.busy("The bodies of the calls in flight fill the server's memory for them.");
-      }
-      buffered += part.length();
+      reserve(memory, Math.max(announced, (long) size + part.length()), BODY_MEMORY);
       size += part.length();
       parts.add(part.getBytes());
       if (parts.size() > 1024) {
@@ -361,9 +379,7 @@ final class Dispatcher {
 
     private void call(Route route, Map<String, String> variables, Map<String, String> query) {
       loop.owner().cancelTimer(timer);
-      if (calls >= bounds.calls()) {
-        throw Problem.busy(bounds.calls() + " calls are in flight, which is the limit.");
-      }
+      claims.forEach(claim -> claim.awaitCaller(false));
       Map<String, String> headers = new TreeMap<>();
       for (Route.Parameter each : route.spec.parameters) {
         if (each.place().equals("header") && request.headers().contains(each.name())) {
@@ -380,47 +396,51 @@ final class Dispatcher {
                   chosen ->
                       key == null || chosen.spec.isReadOnly
                           ? start(chosen, call)
-                          : caller.keys.once(
+                          : keys.once(
+                              identity,
                               groupKey(chosen, scope() + IdempotencyKeys.keyOf(key)),
                               meaning(chosen, scope() + IdempotencyKeys.keyOf(key), head, call),
                               keyed -> start(chosen, call.with(keyed))))
               .exceptionally(failure -> unstarted(failure, key != null));
       isCalling = true;
-      calls++;
-      result.thenAccept(
-          response ->
-              loop.runOnContext(
-                  now -> {
-                    calls--;
-                    send(response);
-                  }));
+      result.thenAccept(response -> loop.runOnContext(now -> send(response)));
     }
 
     private CompletableFuture<Response> start(Route route, Request call) {
       CompletableFuture<Request> given = completedFuture(call);
       return (route.blocks
-              ? given.thenComposeAsync(route.handler, workers)
+              ? given.thenComposeAsync(waited -> unlessGone(route, waited), workers)
               : given.thenCompose(route.handler))
           .exceptionally(
               failure -> call.explain(Problem.of(failure, route.spec.isReadOnly)).response());
     }
 
+    private CompletableFuture<Response> unlessGone(Route route, Request call) {
+      if (request.response().closed()) {
+        // A repetition that has joined this call by its key gets this too, and tries again.
+        throw Problem.busy("The call's first caller left while it waited for a thread.");
+      }
+      return route.handler.apply(call);
+    }
+
     void send(Response response) {
-      Optional<Problem> refusal =
-          response.events == null ? Optional.empty() : streams.refusal(streamOwner());
-      if (refusal.isPresent()) {
-        send(refusal.get().response());
+      Capacity.Claim stream = response.events == null ? null : streams.open(identity);
+      if (response.events != null && stream == null) {
+        send(Problem.full("event streams").response());
         return;
       }
       isOver = true;
-      buffered -= size;
+      claims.forEach(Capacity.Claim::close);
       parts.clear();
       loop.owner().cancelTimer(timer);
       listener.answered(name, response.status, System.nanoTime() - began);
-      write(isStream && response.asksForRetry() ? response.asEndedStream() : response);
+      if (stream != null && (isHead() || request.response().closed())) {
+        stream.close();
+      }
+      write(isStream && response.asksForRetry() ? response.asEndedStream() : response, stream);
     }
 
-    private void write(Response response) {
+    private void write(Response response, Capacity.@Nullable Claim stream) {
       HttpServerResponse out = request.response();
       if (out.closed()) {
         return;
@@ -432,9 +452,8 @@ final class Dispatcher {
       if (response.headers.getOrDefault("Content-Type", "").startsWith("text/html")) {
         out.putHeader("Content-Security-Policy", POLICY);
       }
-      if (response.events != null && !isHead()) {
-        Subscriber subscriber =
-            new Subscriber(loop, request, streams::unreadBytes, streams.add(streamOwner()));
+      if (response.events != null && stream != null && !isHead()) {
+        Subscriber subscriber = new Subscriber(loop, request, streams::unreadBytes, stream::close);
         response.events.accept(subscriber);
         if (user != null) {
           subscriber.expireAt(user.expiry());
@@ -445,7 +464,10 @@ final class Dispatcher {
         drain();
       }
       connections.sending(
-          request.connection(), response.body.length, out.end(Buffer.buffer(response.body)));
+          request.connection(),
+          identity,
+          response.body.length,
+          out.end(Buffer.buffer(response.body)));
       if (isMisunderstood && request.headers().contains("Transfer-Encoding")) {
         request.connection().close(); // the end of its body is unknown
       }

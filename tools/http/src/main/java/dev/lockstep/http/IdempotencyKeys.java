@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.lockstep.api.KeyedCommand;
+import dev.lockstep.capacity.Capacity;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -28,18 +30,20 @@ final class IdempotencyKeys {
   static final Duration KEPT = Duration.ofMinutes(10);
   private static final int ENTRY_BYTES = 600;
 
-  private record Call(byte[] fingerprint, CompletableFuture<Response> result) {}
+  private record Key(String identity, String text) {}
 
-  private record Expiry(String key, long nanos, long bytes) {}
+  private record Call(
+      byte[] fingerprint, CompletableFuture<Response> result, Capacity.Claim claim) {}
 
-  private final Map<String, Call> calls = new HashMap<>();
+  private record Expiry(Key key, long nanos) {}
+
+  final Capacity memory;
+  private final Map<Key, Call> calls = new HashMap<>();
   private final Deque<Expiry> expiries = new ArrayDeque<>();
-  private final long mostBytes;
   private final LongSupplier clock;
-  private long bytes;
 
   IdempotencyKeys(long mostBytes, LongSupplier clock) {
-    this.mostBytes = mostBytes;
+    memory = new Capacity("idempotency-keys", mostBytes);
     this.clock = clock;
   }
 
@@ -69,16 +73,20 @@ final class IdempotencyKeys {
    * @param start returns a future that does not fail
    */
   CompletableFuture<Response> once(
-      String key, byte[] meaning, Function<KeyedRequest, CompletableFuture<Response>> start) {
-    Call call = new Call(fingerprint(meaning), new CompletableFuture<>());
+      String identity,
+      String text,
+      byte[] meaning,
+      Function<KeyedRequest, CompletableFuture<Response>> start) {
+    Key key = new Key(identity, text);
+    Call call = new Call(fingerprint(meaning), new CompletableFuture<>(), memory.claim(identity));
     Call first = register(key, call);
     if (first == null) {
-      KeyedRequest keyed = new KeyedRequest(key, meaning);
+      KeyedRequest keyed = new KeyedRequest(text, meaning);
       keyed
           .run(() -> start.apply(keyed))
           .thenAccept(
               response -> {
-                ended(key, response, keyed.isKeptInGroup());
+                ended(key, call, response, keyed.isKeptInGroup());
                 call.result.complete(response);
               });
       return call.result;
@@ -99,28 +107,28 @@ final class IdempotencyKeys {
     return response.withHeader("Idempotent-Replayed", "true");
   }
 
-  private synchronized @Nullable Call register(String key, Call call) {
+  private synchronized @Nullable Call register(Key key, Call call) {
     while (!expiries.isEmpty() && clock.getAsLong() - expiries.getFirst().nanos >= 0) {
-      Expiry oldest = expiries.removeFirst();
-      calls.remove(oldest.key);
-      bytes -= oldest.bytes;
+      forget(expiries.removeFirst().key);
     }
-    if (bytes >= mostBytes && !calls.containsKey(key)) {
-      throw Problem.busy(
-          "The memory for idempotency keys is full; wait, or give the server a larger heap.");
+    if (!calls.containsKey(key) && !call.claim.resize(ENTRY_BYTES)) {
+      throw Problem.full("memory for idempotency keys");
     }
     return calls.putIfAbsent(key, call);
   }
 
   /** A call that found no room or no group was not executed, so its repetition may try again. */
-  private synchronized void ended(String key, Response response, boolean isKeptInGroup) {
+  private synchronized void ended(Key key, Call call, Response response, boolean isKeptInGroup) {
     if (isKeptInGroup || response.asksForRetry()) {
-      calls.remove(key);
+      forget(key);
     } else {
-      long size = (long) ENTRY_BYTES + key.length() + response.body.length;
-      bytes += size;
-      expiries.add(new Expiry(key, clock.getAsLong() + KEPT.toNanos(), size));
+      call.claim.force((long) ENTRY_BYTES + key.text.length() + response.body.length);
+      expiries.add(new Expiry(key, clock.getAsLong() + KEPT.toNanos()));
     }
+  }
+
+  private void forget(Key key) {
+    Objects.requireNonNull(calls.remove(key)).claim.close();
   }
 
   private static byte[] fingerprint(byte[] meaning) {

@@ -67,6 +67,10 @@ public final class Problem extends RuntimeException {
     return notExecuted(429, "busy", detail);
   }
 
+  static Problem full(String what) {
+    return busy("This caller's share of the server's " + what + " is in use.");
+  }
+
   /** Adds a record or a map for programs. */
   public Problem with(Object facts) {
     return new Problem(status, code, detail(), outcome, retrySafe, facts);

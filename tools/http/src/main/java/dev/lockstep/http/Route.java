@@ -134,6 +134,7 @@ public final class Route {
     @Nullable UnaryOperator<byte[]> keyedHash;
     boolean isReadOnly;
     boolean isOpen;
+    boolean isProbe;
     boolean takesRest;
 
     private Builder(String method, String path, String name, String summary) {
@@ -233,6 +234,12 @@ public final class Route {
     /** The call needs no token. */
     public Builder open() {
       isOpen = true;
+      return this;
+    }
+
+    /** It has a share of the server's limits to itself, so it answers during an overload. */
+    public Builder probe() {
+      isProbe = true;
       return this;
     }
 

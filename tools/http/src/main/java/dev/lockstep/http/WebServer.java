@@ -1,5 +1,6 @@
 package dev.lockstep.http;
 
+import dev.lockstep.capacity.Capacity;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.vertx.core.Context;
@@ -49,6 +50,7 @@ public final class WebServer implements AutoCloseable {
   private final ThreadPoolExecutor workers;
   private final Access access;
   private int port;
+  private List<Capacity> capacities = List.of();
 
   private WebServer(Access access) {
     this.access = access;
@@ -101,10 +103,11 @@ public final class WebServer implements AutoCloseable {
     HttpServerOptions options = options(access);
     WebServer server = new WebServer(access);
     Context loop = server.vertx.getOrCreateContext();
-    Connections connections = new Connections(server.vertx, bounds);
+    Connections connections = new Connections(bounds);
     Dispatcher dispatcher =
         new Dispatcher(
             loop, access, bounds, routesByToken, users, connections, server.workers, listener);
+    server.capacities = dispatcher.capacities();
     try {
       server.port =
           server
@@ -164,6 +167,11 @@ public final class WebServer implements AutoCloseable {
 
   private static void ignore(Throwable failure) {
     LOG.debug("a connection failed: {}", failure.toString());
+  }
+
+  /** Its limits, for metrics. */
+  public List<Capacity> capacities() {
+    return capacities;
   }
 
   /** Where it listens, without a path. */

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.lockstep.api.InvocationException;
+import dev.lockstep.capacity.Capacity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -74,7 +75,7 @@ class WebServerTest {
     server =
         WebServer.start(
             Access.loopback(0, TOKEN),
-            new Bounds(1000, 1500, 8, 3, 1),
+            new Bounds(1000, 1500, 100, 100, 1),
             routes,
             (route, status, nanos) -> {});
   }
@@ -298,16 +299,17 @@ class WebServerTest {
   void fullMemoryRefusesNewKeysUntilOldOnesExpire() {
     AtomicLong now = new AtomicLong();
     AtomicInteger calls = new AtomicInteger();
-    IdempotencyKeys keys = new IdempotencyKeys(1, now::get);
+    IdempotencyKeys keys = new IdempotencyKeys(700, now::get);
     Consumer<String> call =
         key ->
             keys.once(
+                "ann",
                 key,
                 new byte[0],
                 keyed -> completedFuture(Response.text("" + calls.incrementAndGet())));
     call.accept("a");
     now.set(IdempotencyKeys.KEPT.toNanos() - 1);
-    assertThatThrownBy(() -> call.accept("b")).hasMessageContaining("full");
+    assertThatThrownBy(() -> call.accept("b")).hasMessageContaining("idempotency keys");
     call.accept("a");
     assertThat(calls).hasValue(1);
     now.incrementAndGet();
@@ -315,30 +317,98 @@ class WebServerTest {
     assertThat(calls).hasValue(2);
   }
 
-  @Test
-  void callsAndTheirBodiesAreBoundedAndASlowSenderHoldsNothing() throws Exception {
-    send("POST /hold HTTP/1.1\r\n" + HEAD + "Content-Length: 1000\r\n\r\n");
-    Socket large = send(post("/hold", "", "a".repeat(1000)));
-    CompletableFuture<Response> first = held.take();
-    assertRefused(post("/hold", "", "a".repeat(600)), 429, "memory");
-    for (int i = 0; i < 2; i++) {
-      send(get("/read"));
-      held.take();
+  private void serveTwoTokens(Bounds bounds) throws IOException {
+    server.close();
+    List<Route> routes =
+        List.of(
+            Route.post("/hold", "hold", "").accepts(byte[].class).async(call -> hold()),
+            Route.get("/quick", "quick", "").async(call -> completedFuture(Response.empty())),
+            Route.get("/block", "block", "").blocking(call -> hold().join()),
+            Route.get("/probe", "probe", "")
+                .probe()
+                .async(call -> completedFuture(Response.empty())));
+    server =
+        WebServer.start(
+            Access.loopback(0, ""),
+            bounds,
+            Map.of(TOKEN, routes, "other", routes),
+            null,
+            (route, status, nanos) -> {});
+  }
+
+  private void awaitUse(String limit, long used) throws InterruptedException {
+    Capacity capacity =
+        server.capacities().stream().filter(each -> each.name().equals(limit)).findAny().get();
+    while (capacity.used() != used) {
+      Thread.sleep(1);
     }
-    assertRefused(get("/echo/a"), 429, "3 calls");
-    first.complete(Response.empty());
-    assertThat(response(large)).contains(" 204 ");
-    assertThat(ask(post("/sum", JSON, "{\"terms\":[7]}" + " ".repeat(900)))).endsWith("7");
   }
 
   @Test
-  void connectionsWithoutATokenMakeRoomAndOthersDoNot() throws Exception {
+  void aBodyIsRefusedBeforeItIsSentAndAnotherTokenStillFindsRoom() throws Exception {
+    serveTwoTokens(new Bounds(1000, 4000, 100, 100, 1));
+    String head = "POST /hold HTTP/1.1\r\n" + HEAD + "Content-Length: 1000\r\n\r\n";
+    List<Socket> uploads = List.of(send(head), send(head), send(head));
+    awaitUse("requests", 3000);
+    assertThat(ask(head)).contains(" 429 ", "Retry-After: 1", "memory for bodies");
+    assertRefused(
+        head.replace("Content-Length: 1000", "Transfer-Encoding: chunked")
+            + "200\r\n"
+            + "a".repeat(512),
+        429,
+        "memory for bodies");
+    Socket other = send(post("/hold", "", "a".repeat(1000)).replace(TOKEN, "other"));
+    held.take().complete(Response.empty());
+    assertThat(response(other)).contains(" 204 ");
+    for (Socket upload : uploads) {
+      upload.close();
+    }
+    awaitUse("requests", 0);
+    awaitUse("calls", 0);
+  }
+
+  @Test
+  void oneTokenLeavesCallsForOthersAndForProbes() throws Exception {
+    serveTwoTokens(new Bounds(1000, 4000, 100, 4, 1));
+    for (int i = 0; i < 3; i++) {
+      send(post("/hold", "", ""));
+      held.take();
+    }
+    assertRefused(get("/quick"), 429, "calls in flight");
+    assertThat(ask(get("/quick").replace(TOKEN, "other"))).contains(" 204 ");
+    assertThat(ask(get("/probe"))).contains(" 204 ");
+  }
+
+  @Test
+  void aCallThatWaitsForAThreadIsDroppedWhenItsCallerLeaves() throws Exception {
+    serveTwoTokens(new Bounds(1000, 4000, 200, 200, 1));
+    List<CompletableFuture<Response>> running = new ArrayList<>();
+    for (int i = 0; i < 64; i++) {
+      send(get("/block"));
+      running.add(held.take());
+    }
+    Socket impatient = send(get("/block"));
+    awaitUse("calls", 65);
+    impatient.close();
+    awaitUse("connections", 64);
+    running.forEach(call -> call.complete(Response.empty()));
+    awaitUse("calls", 0);
+    assertThat(held).isEmpty();
+  }
+
+  @Test
+  void connectionsWithoutATokenDisplaceOnlyEachOtherAndOneTokenLeavesRoom() throws Exception {
+    serveTwoTokens(new Bounds(1000, 4000, 4, 100, 1));
+    for (int i = 0; i < 3; i++) {
+      assertThat(response(send(get("/quick")))).contains(" 204 ");
+    }
     Socket silent = send("");
-    for (int i = 0; i < 8; i++) {
-      assertThat(response(send(get("/echo/a")))).contains(" 200 ");
+    for (int i = 0; i < 4; i++) {
+      send("");
     }
     assertThat(silent.getInputStream().read()).isNegative();
-    assertRefused(get("/echo/a"), 429, "8 open connections");
+    assertRefused(get("/quick"), 429, "open connections");
+    assertThat(ask(get("/quick").replace(TOKEN, "other"))).contains(" 204 ");
   }
 
   @Test

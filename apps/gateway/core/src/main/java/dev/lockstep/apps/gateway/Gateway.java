@@ -2,6 +2,7 @@ package dev.lockstep.apps.gateway;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.lockstep.capacity.CapacityMetrics;
 import dev.lockstep.http.Access;
 import dev.lockstep.http.Bounds;
 import dev.lockstep.http.OpenApi;
@@ -52,6 +53,7 @@ public final class Gateway implements AutoCloseable {
     Route metrics =
         Route.get("/metrics", "getMetrics", "The gateway's metrics, for Prometheus.")
             .returnsText("text/plain")
+            .probe()
             .blocking(
                 request ->
                     Response.of(
@@ -71,6 +73,7 @@ public final class Gateway implements AutoCloseable {
             all,
             users,
             this::count);
+    CapacityMetrics.publish(server.capacities(), meters);
   }
 
   private void count(String route, int status, long nanos) {
