@@ -1,43 +1,30 @@
 package dev.lockstep.apps.etcd.gateway;
 
 import dev.lockstep.apps.etcd.store.EtcdError;
+import dev.lockstep.capacity.Capacity;
 import java.util.ArrayDeque;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Bounds the memory of large answers, from their first page until the client has read them. Sizes
  * are not known in advance. So in a shortage one answer keeps its pages and waits, and the others
- * give theirs up and queue behind it. Thread-safe.
+ * give theirs up and queue behind it, the logins in turn. Thread-safe.
  */
 @NullMarked
 final class AnswerMemory {
-  private static final Logger LOG = LoggerFactory.getLogger(AnswerMemory.class);
+  /** Roughly what the objects of a parsed record occupy beside its bytes. */
+  static final int RECORD_OVERHEAD = 160;
 
   /** Answers up to this size are not counted, and never wait. */
   private static final int SMALL_BYTES = 64 << 10;
 
-  /** A client gets a time and a rate for reading. Both are stricter while others wait. */
-  private static final Patience USUAL = new Patience(60, 100_000);
-
-  private static final Patience IN_SHORTAGE = new Patience(5, 10_000_000);
-
   private static final CompletableFuture<Boolean> GRANTED = CompletableFuture.completedFuture(true);
-
-  private record Patience(long seconds, long bytesPerSecond) {
-    long nanosFor(long bytes) {
-      return TimeUnit.SECONDS.toNanos(seconds + bytes / bytesPerSecond);
-    }
-  }
 
   /** Ends an attempt whose answer must wait for its turn. */
   private static final class Crowded extends RuntimeException {
@@ -48,50 +35,35 @@ final class AnswerMemory {
     }
   }
 
-  private final long limit;
+  private final Capacity memory;
 
-  /** The first one may wait with its pages. The others have none. */
-  private final ArrayDeque<Share> queue = new ArrayDeque<>();
+  /** By identity. The first of the first may wait with its pages. The others have none. */
+  private final Map<Object, ArrayDeque<Share>> queues = new LinkedHashMap<>();
 
-  private final Set<Share> unread = new HashSet<>();
-  private long used;
-
-  AnswerMemory(long limit) {
-    this.limit = limit;
+  AnswerMemory(Capacity memory) {
+    this.memory = memory;
   }
 
   /** The action ends the call if its client does not read the answer. */
-  Share open(Runnable drop) {
-    return new Share(drop);
+  Share open(Object identity, Runnable drop) {
+    return new Share(identity, memory.claim(identity, drop));
   }
 
-  /** Drops the clients that have stopped reading. Called periodically. */
-  void check() {
-    List<Share> stalled;
-    synchronized (this) {
-      Patience patience = queue.isEmpty() ? USUAL : IN_SHORTAGE;
-      long now = System.nanoTime();
-      stalled =
-          unread.stream()
-              .filter(share -> now - share.sentAt > patience.nanosFor(share.bytes))
-              .toList();
-      stalled.forEach(unread::remove);
-    }
-    for (Share share : stalled) {
-      LOG.info("Dropped a client that did not read its answer");
-      share.drop.run();
-    }
+  private @Nullable Share first() {
+    return queues.isEmpty() ? null : queues.values().iterator().next().getFirst();
   }
 
-  /** Lets the first of the queue go on if it can. Its continuation runs outside the lock. */
-  private void resumeFirst() {
+  /**
+   * Lets the first of the queue go on if it can. Its continuation runs outside the lock. Also
+   * called periodically, because readers that have stalled give way after a while.
+   */
+  void resumeFirst() {
     CompletableFuture<Boolean> resumed;
     synchronized (this) {
-      Share first = queue.peek();
-      if (first == null || first.waiting == null || !first.fits(first.wanted)) {
+      Share first = first();
+      if (first == null || first.waiting == null || !first.resize(first.wanted)) {
         return;
       }
-      first.resize(first.wanted);
       resumed = first.waiting;
       first.waiting = null;
     }
@@ -100,15 +72,16 @@ final class AnswerMemory {
 
   /** The memory of one answer. */
   final class Share {
-    private final Runnable drop;
+    private final Object identity;
+    private final Capacity.Claim claim;
     private long bytes;
     private long wanted;
     private @Nullable CompletableFuture<Boolean> waiting;
-    private long sentAt;
     private boolean isClosed;
 
-    private Share(Runnable drop) {
-      this.drop = drop;
+    private Share(Object identity, Capacity.Claim claim) {
+      this.identity = identity;
+      this.claim = claim;
     }
 
     /** Makes an answer. An attempt that had to give up its pages is repeated in its turn. */
@@ -127,19 +100,18 @@ final class AnswerMemory {
     CompletableFuture<Boolean> add(long more) {
       synchronized (AnswerMemory.this) {
         long size = bytes + more;
-        Share first = queue.peek();
+        Share first = first();
         boolean isFirst = first == null || first == this;
         if (isClosed) {
           throw new CancellationException();
         }
-        EtcdError.TOO_LARGE.unless(size <= limit);
-        if (size <= SMALL_BYTES || (fits(size) && (first == null || first.waiting == null))) {
-          resize(size);
+        EtcdError.TOO_LARGE.unless(size <= memory.limit());
+        if ((size <= SMALL_BYTES || first == null || first.waiting == null) && resize(size)) {
           return GRANTED;
         } else if (!isFirst) {
           throw new Crowded();
         } else if (first == null) {
-          queue.add(this);
+          enqueue();
         }
         return waitFor(size);
       }
@@ -148,7 +120,8 @@ final class AnswerMemory {
     /** Counts bytes that exist already and cannot be read again. */
     void charge(long more) {
       synchronized (AnswerMemory.this) {
-        resize(isClosed ? 0 : bytes + more);
+        bytes += more;
+        claim.force(counted(bytes));
       }
     }
 
@@ -165,7 +138,7 @@ final class AnswerMemory {
           throw new CancellationException();
         }
         resize(0);
-        queue.add(this);
+        enqueue();
         turn = waitFor(0);
       }
       resumeFirst();
@@ -174,12 +147,11 @@ final class AnswerMemory {
 
     private void endTurn(boolean hasAnswer) {
       synchronized (AnswerMemory.this) {
-        queue.remove(this);
+        dequeue();
         if (!hasAnswer) {
           resize(0);
         } else if (counted(bytes) > 0) {
-          sentAt = System.nanoTime();
-          unread.add(this);
+          claim.awaitCaller(true);
         }
       }
       resumeFirst();
@@ -190,9 +162,8 @@ final class AnswerMemory {
       CompletableFuture<Boolean> abandoned;
       synchronized (AnswerMemory.this) {
         isClosed = true;
-        resize(0);
-        unread.remove(this);
-        queue.remove(this);
+        claim.close();
+        dequeue();
         abandoned = waiting;
         waiting = null;
       }
@@ -202,13 +173,26 @@ final class AnswerMemory {
       resumeFirst();
     }
 
-    private boolean fits(long size) {
-      return counted(size) == 0 || used - counted(bytes) + size <= limit;
+    private void enqueue() {
+      queues.computeIfAbsent(identity, any -> new ArrayDeque<>()).add(this);
     }
 
-    private void resize(long size) {
-      used += counted(size) - counted(bytes);
-      bytes = size;
+    /** After its turn, its identity goes to the back. */
+    private void dequeue() {
+      boolean hadTurn = first() == this;
+      ArrayDeque<Share> own = queues.get(identity);
+      if (own != null && own.remove(this) && (hadTurn || own.isEmpty())) {
+        queues.remove(identity);
+        if (!own.isEmpty()) {
+          queues.put(identity, own);
+        }
+      }
+    }
+
+    private boolean resize(long size) {
+      boolean fits = counted(size) == counted(bytes) || claim.resize(counted(size));
+      bytes = fits ? size : bytes;
+      return fits;
     }
   }
 

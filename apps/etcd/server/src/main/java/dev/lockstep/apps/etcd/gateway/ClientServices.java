@@ -27,22 +27,22 @@ final class ClientServices {
   record Common(
       Identity identity,
       ScheduledExecutorService loop,
-      MemoryBudget memory,
+      Capacities capacities,
       AnswerMemory answers) {}
 
   final StoreClient store;
   final WatchHub watches;
   final Heartbeat heartbeat;
-  final StreamLimits streams;
+  private final StalledStreams streams;
   final List<ServerServiceDefinition> services;
   final LeaderGuard guard;
   private final Map<String, ServerCallHandler<?, ?>> handlers = new HashMap<>();
 
-  ClientServices(Invoker invoker, Common common, StreamLimits streams) {
-    this.streams = streams;
+  ClientServices(String login, Invoker invoker, Common common) {
+    streams = new StalledStreams(common.capacities.stalled, login);
     Identity identity = common.identity;
-    store = new StoreClient(invoker, common.memory);
-    watches = new WatchHub(store, common.memory, common.loop);
+    store = new StoreClient(invoker, common.capacities.requests, login);
+    watches = new WatchHub(store, common.capacities.requests, common.loop);
     heartbeat = new Heartbeat(store, common.loop, watches);
     store.onNewRevision(watches::wake);
     watches.onFirstWatcher(heartbeat::subscribeIfDue);

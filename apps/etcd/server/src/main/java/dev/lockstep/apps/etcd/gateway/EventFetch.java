@@ -6,8 +6,10 @@ import dev.lockstep.apps.etcd.proto.Event;
 import dev.lockstep.apps.etcd.proto.EventsPage;
 import dev.lockstep.apps.etcd.proto.EventsQuery;
 import dev.lockstep.apps.etcd.proto.KeySpan;
+import dev.lockstep.apps.etcd.store.EtcdError;
 import dev.lockstep.apps.etcd.store.EventReader;
 import dev.lockstep.apps.etcd.store.KeyRange;
+import dev.lockstep.capacity.Capacity;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -29,6 +31,7 @@ final class EventFetch {
   private EventsPage page = EventsPage.getDefaultInstance();
   private long from = Long.MAX_VALUE;
   private int spanBytes;
+  private long bytes;
   private boolean readsKept = true;
 
   /** Splits watchers into as few fetches as the limits of a query allow. */
@@ -46,12 +49,12 @@ final class EventFetch {
 
   private boolean add(Watcher watcher) {
     if (!watchers.containsKey(watcher.span)) {
-      int bytes = spanBytes + watcher.span.getSerializedSize();
+      int sum = spanBytes + watcher.span.getSerializedSize();
       if (!watchers.isEmpty()
-          && (watchers.size() == EventReader.MAX_SPANS || bytes > MAX_SPAN_BYTES)) {
+          && (watchers.size() == EventReader.MAX_SPANS || sum > MAX_SPAN_BYTES)) {
         return false;
       }
-      spanBytes = bytes;
+      spanBytes = sum;
     }
     watchers.computeIfAbsent(watcher.span, span -> new ArrayList<>()).add(watcher);
     readsKept &= !watcher.isUnchecked;
@@ -60,31 +63,32 @@ final class EventFetch {
   }
 
   /** Reads on until a page ends between two revisions. */
-  CompletableFuture<Void> read(StoreClient store, MemoryBudget memory, long upTo) {
+  CompletableFuture<Void> read(StoreClient store, Capacity memory, long upTo) {
     EventsQuery.Builder query =
         EventsQuery.newBuilder()
             .addAllSpans(watchers.keySet())
             .setFromRevision(from)
             .setToRevision(upTo);
     CommandOptions options = CommandOptions.newBuilder().setReadsKept(readsKept).build();
-    MemoryBudget.Reservation reserved = memory.reservation();
+    Capacity.Claim reserved = memory.claim(store.identity());
     return Calls.repeat(
             () ->
                 store
                     .readFixed(Command.newBuilder().setEvents(query), options)
-                    .thenApply(reply -> take(reply.getEvents(), query, reserved)))
-        .whenComplete((done, failure) -> reserved.release());
+                    .thenApply(reply -> take(reply.getEvents(), query, memory, reserved)))
+        .whenComplete((done, failure) -> reserved.close());
   }
 
   private boolean take(
-      EventsPage next, EventsQuery.Builder query, MemoryBudget.Reservation reserved) {
+      EventsPage next, EventsQuery.Builder query, Capacity memory, Capacity.Claim reserved) {
     page = next;
     for (Event event : next.getEventsList()) {
       events.add(event);
       keys.add(event.getKv().getKey().toByteArray());
     }
-    reserved.add(
-        next.getSerializedSize() + 2L * next.getEventsCount() * MemoryBudget.RECORD_OVERHEAD);
+    bytes += next.getSerializedSize() + 2L * next.getEventsCount() * AnswerMemory.RECORD_OVERHEAD;
+    EtcdError.TOO_LARGE.unless(bytes <= memory.limit());
+    EtcdError.TOO_MANY_REQUESTS.unless(reserved.resize(bytes));
     // Only the rest of the revision that was cut is still needed.
     query
         .setFromRevision(next.getNextRevision())

@@ -93,17 +93,17 @@ public final class Gateway implements AutoCloseable {
         new ScheduledThreadPoolExecutor(
             1, task -> new Thread(task, "etcd-gateway"), new ThreadPoolExecutor.DiscardPolicy());
     loop.setRemoveOnCancelPolicy(true);
-    AnswerMemory answers = new AnswerMemory(options.memoryBytes());
-    ClientServices.Common common =
-        new ClientServices.Common(identity, loop, new MemoryBudget(options.memoryBytes()), answers);
+    Capacities capacities = new Capacities(options.memoryBytes(), MAX_MESSAGE_BYTES);
+    AnswerMemory answers = new AnswerMemory(capacities.answers);
+    ClientServices.Common common = new ClientServices.Common(identity, loop, capacities, answers);
     for (Client client : clients) {
-      StreamLimits share = new StreamLimits(options.memoryBytes() / clients.size());
-      byLogin.put(client.login.name(), new ClientServices(client.invoker, common, share));
+      String login = client.login.name();
+      byLogin.put(login, new ClientServices(login, client.invoker, common));
     }
     List<ClientServices> all = List.copyOf(byLogin.values());
     ClientServices first = all.get(0);
     Logins logins = new Logins(clients);
-    Monitoring monitoring = new Monitoring(all);
+    Monitoring monitoring = new Monitoring(all, capacities);
     // These ask the group nothing, and clients call them before they log in.
     Stream<ServerServiceDefinition> open =
         Stream.of(
@@ -113,12 +113,12 @@ public final class Gateway implements AutoCloseable {
         Stream.concat(
                 open.map(service -> ServerInterceptors.intercept(service, first.guard)),
                 first.services.stream().map(service -> behind(logins, service)))
-            .map(service -> ServerInterceptors.intercept(service, monitoring))
+            .map(service -> ServerInterceptors.intercept(service, capacities.intake, monitoring))
             .toList();
-    http = new HttpApi(services, monitoring, MAX_MESSAGE_BYTES);
+    http = new HttpApi(services, monitoring, capacities.intake, logins::nameOf);
     server = listen(options, services, http);
     all.forEach(each -> repeat(each::check));
-    repeat(answers::check);
+    repeat(answers::resumeFirst);
     connected = first.heartbeat.start();
     all.stream().skip(1).forEach(each -> each.heartbeat.start());
   }

@@ -49,13 +49,13 @@ final class KvEndpoint extends KVGrpc.KVImplBase {
   /** An answer keeps its memory until the client has read it from the network buffers. */
   private <T> void answer(
       StreamObserver<T> call, Function<AnswerMemory.Share, CompletableFuture<T>> work) {
-    AnswerMemory.Share share = memory.open(CallResets.current());
+    AnswerMemory.Share share = memory.open(store.identity(), CallResets.current());
     Calls.answer(Calls.onEnd(call, share::close), work.apply(share));
   }
 
   private <T> CompletableFuture<T> forGateway(
       Function<AnswerMemory.Share, CompletableFuture<T>> work) {
-    AnswerMemory.Share share = memory.open(() -> {});
+    AnswerMemory.Share share = memory.open(store.identity(), () -> {});
     return work.apply(share).whenComplete((done, failure) -> share.close());
   }
 

@@ -1,13 +1,12 @@
 package dev.lockstep.apps.etcd.gateway;
 
 import dev.lockstep.apps.etcd.store.EtcdError;
-import io.grpc.ForwardingServerCall;
+import dev.lockstep.grpc.ClosableCall;
 import io.grpc.ForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.Status;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
@@ -22,7 +21,7 @@ final class LeaderGuard implements ServerInterceptor {
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
   private final StoreClient store;
-  private final Set<GuardedCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
+  private final Set<ClosableCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
 
   LeaderGuard(StoreClient store) {
     this.store = store;
@@ -46,7 +45,7 @@ final class LeaderGuard implements ServerInterceptor {
     } else if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
       return next.startCall(call, headers);
     }
-    GuardedCall<Q, R> stream = new GuardedCall<>(call);
+    ClosableCall<Q, R> stream = new ClosableCall<>(call);
     ServerCall.Listener<Q> listener = next.startCall(stream, headers);
     streams.add(stream);
     return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(listener) {
@@ -62,37 +61,5 @@ final class LeaderGuard implements ServerInterceptor {
         super.onComplete();
       }
     };
-  }
-
-  /** A call that the guard may close while its service still sends. */
-  private static final class GuardedCall<Q, R>
-      extends ForwardingServerCall.SimpleForwardingServerCall<Q, R> {
-    private boolean isClosed;
-
-    GuardedCall(ServerCall<Q, R> call) {
-      super(call);
-    }
-
-    @Override
-    public synchronized void sendHeaders(Metadata headers) {
-      if (!isClosed) {
-        super.sendHeaders(headers);
-      }
-    }
-
-    @Override
-    public synchronized void sendMessage(R message) {
-      if (!isClosed) {
-        super.sendMessage(message);
-      }
-    }
-
-    @Override
-    public synchronized void close(Status status, Metadata trailers) {
-      if (!isClosed) {
-        isClosed = true;
-        super.close(status, trailers);
-      }
-    }
   }
 }

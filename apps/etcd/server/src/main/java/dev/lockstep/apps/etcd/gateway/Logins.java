@@ -101,12 +101,21 @@ final class Logins implements ServerInterceptor {
     return entries.stream().filter(test).findFirst();
   }
 
+  private Optional<Entry> entryOf(Peer peer, Optional<String> token) {
+    return token.isPresent() && !isSettled(peer) ? withToken(token.get()) : provedBy(peer);
+  }
+
+  /** The name of the login that a caller proves. */
+  Optional<String> nameOf(Peer peer, Metadata headers) {
+    return entryOf(peer, tokenIn(headers)).map(entry -> entry.client.login().name());
+  }
+
   /** Passes each call to the handler of the login that its caller has proved, or refuses it. */
   <Q, R> ServerCallHandler<Q, R> choosing(Function<String, ServerCallHandler<Q, R>> ofLogin) {
     return (call, headers) -> {
       Peer peer = Peer.of(call);
-      Optional<String> token = isSettled(peer) ? Optional.empty() : tokenIn(headers);
-      Optional<Entry> entry = token.isPresent() ? withToken(token.get()) : provedBy(peer);
+      Optional<String> token = tokenIn(headers);
+      Optional<Entry> entry = entryOf(peer, token);
       if (entry.isPresent()) {
         return ofLogin.apply(entry.get().client.login().name()).startCall(call, headers);
       } else if (token.isEmpty()) {

@@ -2,6 +2,7 @@ package dev.lockstep.apps.etcd.gateway;
 
 import dev.lockstep.apps.etcd.http.Probes;
 import dev.lockstep.apps.etcd.proto.Reply;
+import dev.lockstep.capacity.CapacityMetrics;
 import io.grpc.ForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -33,7 +34,7 @@ final class Monitoring implements Probes, ServerInterceptor {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
   /** The store's figures are those of the last heartbeat, so they are there without a quorum. */
-  Monitoring(List<ClientServices> clients) {
+  Monitoring(List<ClientServices> clients, Capacities capacities) {
     store = clients.get(0).store;
     // The usual convention would cut "_total" off the names of etcd's gauges.
     meters.config().namingConvention(NamingConvention.identity);
@@ -51,9 +52,8 @@ final class Monitoring implements Probes, ServerInterceptor {
         () -> clients.stream().mapToLong(each -> each.watches.watcherCount()).sum());
     gauge("lockstep_etcd_leases", () -> store.lastStatus().getLeases());
     gauge("lockstep_etcd_full", () -> store.isFull(store.lastStatus()) ? 1 : 0);
-    gauge(
-        "lockstep_etcd_streams",
-        () -> clients.stream().mapToLong(each -> each.streams.streams()).sum());
+    gauge("lockstep_etcd_streams", capacities.streams::used);
+    CapacityMetrics.publish(capacities.all(), meters);
   }
 
   private void gauge(String name, Supplier<Number> value) {

@@ -72,7 +72,7 @@ final class RangeAnswer {
     records.addAll(page.getKvsList());
     count += page.getCount();
     more |= page.getMore();
-    bytes += page.getSerializedSize() + (long) page.getKvsCount() * MemoryBudget.RECORD_OVERHEAD;
+    bytes += page.getSerializedSize() + (long) page.getKvsCount() * AnswerMemory.RECORD_OVERHEAD;
     if (sortsHere && request.getLimit() > 0 && records.size() / 2 > request.getLimit()) {
       sortAndCut();
     }
@@ -96,7 +96,7 @@ final class RangeAnswer {
         request.getSortOrder() == RangeRequest.SortOrder.DESCEND ? order.reversed() : order);
     while (request.getLimit() > 0 && records.size() > request.getLimit()) {
       bytes -=
-          records.remove(records.size() - 1).getSerializedSize() + MemoryBudget.RECORD_OVERHEAD;
+          records.remove(records.size() - 1).getSerializedSize() + AnswerMemory.RECORD_OVERHEAD;
       more = true;
     }
   }

@@ -13,6 +13,8 @@ import dev.lockstep.apps.etcd.proto.Tick;
 import dev.lockstep.apps.etcd.store.EtcdError;
 import dev.lockstep.apps.etcd.store.EtcdException;
 import dev.lockstep.apps.etcd.store.EtcdRule;
+import dev.lockstep.capacity.Capacity;
+import io.grpc.Context;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -45,7 +47,8 @@ public final class StoreClient {
   private static final int LEAST_PUT_BYTES = 193;
 
   private final Invoker invoker;
-  private final MemoryBudget memory;
+  private final Capacity memory;
+  private final Object identity;
   private final Set<String> explained = ConcurrentHashMap.newKeySet();
   private final AtomicLong revision = new AtomicLong();
   private final AtomicInteger writes = new AtomicInteger();
@@ -55,14 +58,20 @@ public final class StoreClient {
   private volatile long refusedBytes;
   private volatile Runnable revisionListener = () -> {};
 
-  /** A client that does not limit the size of the requests in flight. */
+  /** A client that does not count the size of the requests in flight. */
   public StoreClient(Invoker invoker) {
-    this(invoker, new MemoryBudget(Long.MAX_VALUE));
+    this(invoker, new Capacity("requests", Long.MAX_VALUE), invoker);
   }
 
-  StoreClient(Invoker invoker, MemoryBudget memory) {
+  StoreClient(Invoker invoker, Capacity memory, Object identity) {
     this.invoker = invoker;
     this.memory = memory;
+    this.identity = identity;
+  }
+
+  /** Whose share of the gateway's limits it takes. */
+  Object identity() {
+    return identity;
   }
 
   /** The newest revision that a quorum has confirmed to this client. */
@@ -153,7 +162,12 @@ public final class StoreClient {
     private final boolean isOrdered;
     private final boolean isWrite;
     private final CompletableFuture<Reply> result = new CompletableFuture<>();
-    private final MemoryBudget.Reservation reserved = memory.reservation();
+    private final Capacity.Claim reserved = memory.claim(identity);
+
+    /** What tidies up after a caller that has gone has no caller. */
+    private final Context caller =
+        Context.current().isCancelled() ? Context.ROOT : Context.current();
+
     private int attempts;
 
     Call(Command command, CommandOptions options, boolean isOrdered, boolean isWrite) {
@@ -167,8 +181,9 @@ public final class StoreClient {
 
     CompletableFuture<Reply> start() {
       try {
-        // The request is held as a message, as these bytes, and in the proxy's buffers.
-        reserved.add(3L * command.length);
+        // These bytes and the proxy's. The intake has made room for them, and they outlive a
+        // caller that leaves.
+        reserved.force(2L * command.length);
         send();
       } catch (RuntimeException e) {
         fail(e);
@@ -248,7 +263,7 @@ public final class StoreClient {
     }
 
     private void retryOrFail(boolean mayRetry, EtcdError error) {
-      if (mayRetry && attempts < MAX_ATTEMPTS) {
+      if (mayRetry && attempts < MAX_ATTEMPTS && !caller.isCancelled()) {
         CompletableFuture.delayedExecutor(
                 (long) attempts * RETRY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
             .execute(this::send);
@@ -263,7 +278,7 @@ public final class StoreClient {
     }
 
     private void release() {
-      reserved.release();
+      reserved.close();
       if (isWrite) {
         writes.decrementAndGet();
       }

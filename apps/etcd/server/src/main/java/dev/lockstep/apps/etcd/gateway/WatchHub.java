@@ -8,6 +8,7 @@ import dev.lockstep.apps.etcd.proto.KeySpan;
 import dev.lockstep.apps.etcd.proto.WatchCreateRequest;
 import dev.lockstep.apps.etcd.store.EtcdError;
 import dev.lockstep.apps.etcd.store.EtcdException;
+import dev.lockstep.capacity.Capacity;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -41,7 +42,7 @@ final class WatchHub {
   }
 
   private final StoreClient store;
-  private final MemoryBudget memory;
+  private final Capacity memory;
   private final ScheduledExecutorService loop;
   private final WatcherIndex watchers = new WatcherIndex();
 
@@ -63,7 +64,7 @@ final class WatchHub {
   private long watcherBytes;
   private Runnable firstWatcherListener = () -> {};
 
-  WatchHub(StoreClient store, MemoryBudget memory, ScheduledExecutorService loop) {
+  WatchHub(StoreClient store, Capacity memory, ScheduledExecutorService loop) {
     this.store = store;
     this.memory = memory;
     this.loop = loop;

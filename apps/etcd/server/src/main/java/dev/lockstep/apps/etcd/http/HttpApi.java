@@ -1,6 +1,9 @@
 package dev.lockstep.apps.etcd.http;
 
+import dev.lockstep.capacity.Entrance;
+import dev.lockstep.grpc.Intake;
 import dev.lockstep.network.HttpRefusal;
+import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.vertx.core.Vertx;
@@ -15,10 +18,12 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,11 +40,12 @@ public final class HttpApi implements AutoCloseable {
   private static final long CLOSE_SECONDS = 5;
 
   /** A relay's client, and the action that closes its connection even if it does not read. */
-  record Source(Peer peer, Runnable disconnect) {}
+  record Source(Peer peer, InetAddress address, Entrance.Ticket ticket, Runnable disconnect) {}
 
+  final Intake intake;
   private final Map<String, ServerMethodDefinition<?, ?>> methods;
   private final Probes probes;
-  private final int maxMessageBytes;
+  private final BiFunction<Peer, Metadata, Optional<String>> logins;
 
   /** By the address of each relay. */
   private final Map<String, Source> relays = new ConcurrentHashMap<>();
@@ -47,11 +53,25 @@ public final class HttpApi implements AutoCloseable {
   private final CompletableFuture<InetSocketAddress> address = new CompletableFuture<>();
   private @Nullable Vertx vertx;
 
-  /** {@code maxMessageBytes} limits a request in its binary form, as for gRPC. */
-  public HttpApi(List<ServerServiceDefinition> services, Probes probes, int maxMessageBytes) {
+  /**
+   * An interface to these services, which the intake must intercept.
+   *
+   * @param logins names the login that a caller proves
+   */
+  public HttpApi(
+      List<ServerServiceDefinition> services,
+      Probes probes,
+      Intake intake,
+      BiFunction<Peer, Metadata, Optional<String>> logins) {
     methods = Routes.of(services);
     this.probes = probes;
-    this.maxMessageBytes = maxMessageBytes;
+    this.intake = intake;
+    this.logins = logins;
+  }
+
+  /** Whose share of the limits a call takes. */
+  Object identity(Peer peer, InetAddress caller, Metadata headers) {
+    return logins.apply(peer, headers).map(Object.class::cast).orElse(caller);
   }
 
   synchronized CompletableFuture<InetSocketAddress> address() {
@@ -89,6 +109,9 @@ public final class HttpApi implements AutoCloseable {
     if (source == null) {
       request.connection().close();
       return;
+    } else if (request.response().writeQueueFull()) {
+      source.disconnect.run(); // it sends requests without reading the answers
+      return;
     }
     ServerMethodDefinition<?, ?> method = methods.get(request.path());
     HttpRefusal refusal =
@@ -106,7 +129,7 @@ public final class HttpApi implements AutoCloseable {
       // Any page that a browser on this machine shows could otherwise write to the store.
       send(request, 403, TEXT, "Requests from web pages are refused\n");
     } else {
-      JsonCall.start(method, request, maxMessageBytes, source);
+      JsonCall.start(method, request, this, source);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.lockstep.apps.etcd.http;
 
 import com.google.protobuf.Message;
+import dev.lockstep.grpc.Arrival;
 import dev.lockstep.grpc.CallResets;
 import io.grpc.Attributes;
 import io.grpc.Context;
@@ -46,6 +47,8 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
   private final io.vertx.core.Context loop = Vertx.currentContext();
   private final Context.CancellableContext context;
   private final Runnable disconnect;
+  private final Metadata headers;
+  private final Arrival arrival;
   private final Attributes attributes;
   private final MethodDescriptor.PrototypeMarshaller<Q> marshaller;
   private final JsonRequests parser;
@@ -55,7 +58,10 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
   private Listener<Q> listener = new Listener<>() {};
   private @Nullable JsonResponse printing;
   private @Nullable Status outcome;
+  private long resetTimer = -1;
   private long demand;
+  private long receivedBytes;
+  private long reservedBytes;
   private boolean hasRequest;
   private boolean bodyHasEnded;
   private boolean isHalfClosed;
@@ -64,28 +70,36 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
   private JsonCall(
       MethodDescriptor<Q, R> method,
       HttpServerRequest request,
-      int maxBytes,
+      HttpApi http,
       HttpApi.Source source) {
     disconnect = source.disconnect();
     attributes = source.peer().addTo(Attributes.EMPTY);
-    context = CallResets.with(Context.ROOT, disconnect).withCancellation();
+    headers = headersOf(request);
+    arrival =
+        new Arrival(
+            http.intake,
+            source.ticket(),
+            http.identity(source.peer(), source.address(), headers),
+            method.getFullMethodName(),
+            step -> loop.runOnContext(now -> step.run()));
+    context = arrival.addTo(CallResets.with(Context.ROOT, disconnect)).withCancellation();
     this.method = method;
     this.request = request;
     response = request.response().putHeader("Content-Type", "application/json");
     marshaller = (MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller();
-    parser = new JsonRequests(prototype(), maxBytes);
+    parser = new JsonRequests(prototype(), http.intake.maxMessageBytes());
   }
 
   static <Q, R> void start(
       ServerMethodDefinition<Q, R> method,
       HttpServerRequest request,
-      int maxBytes,
+      HttpApi http,
       HttpApi.Source source) {
-    new JsonCall<>(method.getMethodDescriptor(), request, maxBytes, source)
+    new JsonCall<>(method.getMethodDescriptor(), request, http, source)
         .start(method.getServerCallHandler());
   }
 
-  private void start(ServerCallHandler<Q, R> handler) {
+  private static Metadata headersOf(HttpServerRequest request) {
     Metadata headers = new Metadata();
     if ("true".equals(request.getHeader("Grpc-Metadata-" + HAS_LEADER.name()))) {
       headers.put(HAS_LEADER, "true");
@@ -94,6 +108,15 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
         .headers()
         .getAll(AUTHORIZATION.name())
         .forEach(each -> headers.put(AUTHORIZATION, each));
+    return headers;
+  }
+
+  private void start(ServerCallHandler<Q, R> handler) {
+    String length = request.getHeader("Content-Length");
+    if (length != null && method.getType().clientSendsOneMessage()) {
+      reserve(Math.min(Long.parseLong(length.strip()), parser.maxTextBytes()));
+    }
+    arrival.whenRefused(this::disconnectSoon);
     response.closeHandler(closed -> finish(false)).drainHandler(drained -> run(this::flush));
     request
         .handler(bytes -> run(() -> take(bytes)))
@@ -104,6 +127,18 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
           listener = handler.startCall(this, headers);
           listener.onReady();
         });
+  }
+
+  /** Whether there is room for the body up to here. */
+  private boolean reserve(long bodyBytes) {
+    long more = bodyBytes - reservedBytes;
+    reservedBytes = Math.max(reservedBytes, bodyBytes);
+    return more > 0 ? arrival.expect(more) : !arrival.isRefused();
+  }
+
+  /** A client that does not read its refusal would keep what the call holds. */
+  private void disconnectSoon() {
+    resetTimer = loop.owner().setTimer(Arrival.REFUSAL_MILLIS, id -> run(disconnect));
   }
 
   private Message prototype() {
@@ -131,7 +166,14 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
   }
 
   private void take(Buffer bytes) {
+    receivedBytes += bytes.length();
+    if (!reserve(receivedBytes)) {
+      return;
+    }
     for (Message message : parser.feed(bytes.getBytes())) {
+      if (!method.getType().clientSendsOneMessage()) {
+        arrival.complete();
+      }
       // etcd ignores what follows the only request of a call.
       if (!hasRequest || !method.getType().clientSendsOneMessage()) {
         inbox.add(message);
@@ -142,7 +184,11 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
   }
 
   private void endBody() {
+    if (arrival.isRefused()) {
+      return;
+    }
     parser.end();
+    arrival.complete();
     if (!hasRequest && method.getType().clientSendsOneMessage()) {
       inbox.add(prototype());
     }
@@ -253,6 +299,8 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
       if (!request.isEnded()) {
         request.resume(); // the rest of the body is discarded
       }
+      arrival.close();
+      loop.owner().cancelTimer(resetTimer);
       context.close();
       if (isComplete) {
         listener.onComplete();

@@ -1,5 +1,6 @@
 package dev.lockstep.apps.etcd.http;
 
+import dev.lockstep.apps.etcd.store.EtcdError;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.Future;
@@ -19,6 +20,9 @@ final class JsonErrors {
     String text = Objects.requireNonNullElse(status.getDescription(), status.getCode().name());
     if (!response.headWritten()) {
       response.setStatusCode(http);
+      if (text.equals(EtcdError.TOO_MANY_REQUESTS.text())) {
+        response.putHeader("Retry-After", "1");
+      }
     }
     if (!isStream) {
       return response.end(

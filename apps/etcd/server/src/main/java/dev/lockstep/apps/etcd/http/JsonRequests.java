@@ -53,10 +53,15 @@ final class JsonRequests {
     }
   }
 
+  /** The longest text of one request. Base64 and the names need room. */
+  long maxTextBytes() {
+    return 2L * maxBytes;
+  }
+
   /** Returns the requests that end in these bytes. */
   List<Message> feed(byte[] bytes) {
     textBytes += bytes.length;
-    requireSmall(textBytes <= 2L * maxBytes); // Base64 and the names need room
+    requireSmall(textBytes <= maxTextBytes());
     try {
       ((ByteArrayFeeder) parser.getNonBlockingInputFeeder()).feedInput(bytes, 0, bytes.length);
       return parse();
@@ -71,6 +76,7 @@ final class JsonRequests {
     parser.getNonBlockingInputFeeder().endOfInput();
     try {
       parse();
+      parser.close(); // it still holds the last string
     } catch (IOException e) {
       throw invalid("unexpected EOF");
     }

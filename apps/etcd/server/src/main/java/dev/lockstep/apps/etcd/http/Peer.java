@@ -2,6 +2,7 @@ package dev.lockstep.apps.etcd.http;
 
 import io.grpc.Attributes;
 import io.grpc.ServerCall;
+import io.netty.util.AttributeKey;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.NullMarked;
 public record Peer(OptionalInt unixUser, Optional<String> certifiedName) {
   static final Peer UNKNOWN = new Peer(OptionalInt.empty(), Optional.empty());
   private static final Attributes.Key<Peer> KEY = Attributes.Key.create("peer");
+  static final AttributeKey<Peer> OF_CHANNEL = AttributeKey.valueOf("peer");
 
   /** The one who makes a call through a {@link SharedPort}. */
   public static Peer of(ServerCall<?, ?> call) {

@@ -1,5 +1,6 @@
 package dev.lockstep.apps.etcd.http;
 
+import dev.lockstep.grpc.Intake;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -45,6 +46,9 @@ final class Relay extends ChannelInboundHandlerAdapter {
   }
 
   private void connect(ChannelHandlerContext client, InetSocketAddress address) {
+    HttpApi.Source source =
+        new HttpApi.Source(
+            peer, Intake.address(client.channel()), Intake.ticket(client.channel()), client::close);
     ChannelFuture connecting =
         new Bootstrap()
             .group(client.channel().eventLoop())
@@ -59,10 +63,7 @@ final class Relay extends ChannelInboundHandlerAdapter {
             client.close();
             return;
           }
-          Runnable forget =
-              http.admit(
-                  (InetSocketAddress) channel.localAddress(),
-                  new HttpApi.Source(peer, client::close));
+          Runnable forget = http.admit((InetSocketAddress) channel.localAddress(), source);
           channel.closeFuture().addListener(closed -> forget.run());
           server = channel;
           early.forEach(channel::writeAndFlush);

@@ -1,5 +1,6 @@
 package dev.lockstep.apps.etcd.http;
 
+import dev.lockstep.grpc.Intake;
 import dev.lockstep.http.UnixUsers;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
@@ -60,9 +61,12 @@ public final class SharedPort implements InternalProtocolNegotiator.ProtocolNego
   /** The TLS context must offer {@link #PROTOCOLS}. */
   public static void install(NettyServerBuilder builder, @Nullable SslContext tls, HttpApi http) {
     // For gRPC, the handshake of a relayed connection never ends.
-    builder
-        .protocolNegotiator(new SharedPort(tls, http))
-        .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS);
+    builder.handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS);
+    http.intake.install(
+        builder,
+        new SharedPort(tls, http),
+        (channel, headers) ->
+            http.identity(channel.attr(Peer.OF_CHANNEL).get(), Intake.address(channel), headers));
   }
 
   @Override
@@ -139,6 +143,7 @@ public final class SharedPort implements InternalProtocolNegotiator.ProtocolNego
         peer = Peer.of(context.pipeline().get(SslHandler.class).engine().getSession());
       }
       if (in.getInt(in.readerIndex()) == PREFACE) {
+        context.channel().attr(Peer.OF_CHANNEL).set(peer);
         context.pipeline().addAfter(context.name(), null, plain.newHandler(grpc));
         ProtocolNegotiationEvent event = Objects.requireNonNull(negotiation);
         context.fireUserEventTriggered(

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Timeout;
 class HttpApiTest {
   @Test
   void onlyRelaysAreAnswered() throws Exception {
-    try (HttpApi http = new HttpApi(List.of(), null, 1)) {
+    try (HttpApi http = new HttpApi(List.of(), null, null, null)) {
       InetSocketAddress address = http.address().get();
       for (boolean isRelay : new boolean[] {true, false}) {
         try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
           if (isRelay) {
             http.admit(
                 (InetSocketAddress) socket.getLocalSocketAddress(),
-                new HttpApi.Source(Peer.UNKNOWN, () -> {}));
+                new HttpApi.Source(Peer.UNKNOWN, null, null, () -> {}));
           }
           socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
           assertThat(socket.getInputStream().read()).isEqualTo(isRelay ? 'H' : -1);
