@@ -1,22 +1,20 @@
 package dev.lockstep.fabric.deliver;
 
-import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
+import dev.lockstep.capacity.Capacity;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
 
 /**
- * Bytes that all streams together may have on their way to clients that read slowly. When it is
- * spent, streams wait for one another; then whoever has held his share for long without reading
- * loses his stream. Thread-safe.
+ * Bytes that all streams together may have on their way to clients that read slowly. A stream that
+ * finds no room in the {@link Capacity} is not refused, but tries again in its turn. Thread-safe.
  */
 public final class Budget {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
-
-  private final long limitBytes;
-  private final Map<Holder, Share> shares = new LinkedHashMap<>();
-  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-  private long heldBytes;
+  private final Capacity memory;
+  private final Map<Holder, Capacity.Claim> shares = new HashMap<>();
+  private final Set<Runnable> waiting = new LinkedHashSet<>();
 
   /** Whoever holds a share of it. */
   interface Holder {
@@ -24,10 +22,8 @@ public final class Budget {
     void onTooSlow();
   }
 
-  private record Share(long bytes, long sinceNanos) {}
-
   public Budget(long limitBytes) {
-    this.limitBytes = limitBytes;
+    memory = new Capacity("answers", limitBytes);
   }
 
   /**
@@ -37,61 +33,51 @@ public final class Budget {
     return Math.min(bytes, Runtime.getRuntime().maxMemory() / 8);
   }
 
-  /** Bytes that are held now. */
-  public synchronized long heldBytes() {
-    return heldBytes;
+  public Capacity capacity() {
+    return memory;
   }
 
   /**
-   * Takes a share for a holder that has none.
+   * Takes a share for a holder that has none. A block beyond the limit counts as all of it.
    *
    * @param whenFree called, on another thread, when it is worth to try again
-   * @return whether there was room; one share always fits, however large
+   * @return whether there was room
    */
-  boolean take(Holder holder, long bytes, Runnable whenFree) {
-    Holder slow = null;
-    synchronized (this) {
-      if (heldBytes == 0 || heldBytes + bytes <= limitBytes) {
-        heldBytes += bytes;
-        shares.put(holder, new Share(bytes, System.nanoTime()));
-        return true;
-      }
+  synchronized boolean take(Holder holder, Object identity, long bytes, Runnable whenFree) {
+    Capacity.Claim claim = memory.claim(identity, holder::onTooSlow);
+    if (!claim.resize(Math.min(bytes, memory.limit()))) {
       waiting.add(whenFree);
-      Map.Entry<Holder, Share> oldest = shares.entrySet().iterator().next();
-      if (System.nanoTime() - oldest.getValue().sinceNanos > PATIENCE_NANOS) {
-        slow = oldest.getKey();
-      }
+      return false;
     }
-    if (slow != null) {
-      slow.onTooSlow();
-    }
-    return false;
+    claim.awaitCaller(true);
+    shares.put(holder, claim);
+    return true;
   }
 
   /** Gives the holder's share back, if it has one. */
   void giveBack(Holder holder) {
-    Runnable next = null;
+    Runnable next;
     synchronized (this) {
-      Share share = shares.remove(holder);
-      if (share == null) {
+      Capacity.Claim claim = shares.remove(holder);
+      if (claim == null) {
         return;
       }
-      heldBytes -= share.bytes;
-      next = waiting.poll();
+      claim.close();
+      next = waiting.stream().findFirst().orElse(null);
+      waiting.remove(next);
     }
     if (next != null) {
       next.run();
     }
   }
 
-  /** Called now and then: lets one of those who wait try, which also finds who is too slow. */
+  /** Called now and then: lets all who wait try, which also finds who is too slow. */
   void tick() {
-    Runnable next;
+    List<Runnable> all;
     synchronized (this) {
-      next = waiting.poll();
+      all = List.copyOf(waiting);
+      waiting.clear();
     }
-    if (next != null) {
-      next.run();
-    }
+    all.forEach(Runnable::run);
   }
 }

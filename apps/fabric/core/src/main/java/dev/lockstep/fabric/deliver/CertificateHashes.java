@@ -46,7 +46,8 @@ public final class CertificateHashes implements ServerInterceptor {
         Context.current().withValue(CERTIFICATE_HASH, hash), call, headers, next);
   }
 
-  private static @Nullable ByteString hashOrNull(@Nullable SSLSession session) {
+  /** That of a connection; null without mutual TLS. */
+  public static @Nullable ByteString hashOrNull(@Nullable SSLSession session) {
     if (session == null) {
       return null;
     }

@@ -5,9 +5,12 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.fabric.broadcast.SeekPlan;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.ledger.StoredBlock;
+import dev.lockstep.grpc.Arrival;
+import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,6 +43,8 @@ final class DeliverStream implements Budget.Holder {
   private final Consumer<DeliverStream> onEnd;
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final Runnable watcher = this::wake;
+  private final Arrival arrivalOrNull = Arrival.of(Context.current());
+  private final Object identity;
 
   // Guarded by this.
   private Ledger watched;
@@ -76,10 +81,17 @@ final class DeliverStream implements Budget.Holder {
     this.budget = budget;
     this.events = events;
     this.onEnd = onEnd;
+    identity =
+        arrivalOrNull != null
+            ? arrivalOrNull.identity()
+            : Objects.requireNonNullElse(tlsCertificateHashOrNull, ByteString.EMPTY);
   }
 
   StreamObserver<byte[]> begin() {
     events.onStreamOpened();
+    if (arrivalOrNull != null) {
+      arrivalOrNull.onRefusal(this::onRefused);
+    }
     call.disableAutoRequest();
     call.setOnReadyHandler(this::wake);
     call.setOnCancelHandler(this::onCancelled);
@@ -231,7 +243,7 @@ final class DeliverStream implements Budget.Holder {
     StoredBlock block = ledger.served(seek.next);
     byte[] bytes =
         seek.plan.isHeadersOnly() && !block.config() ? block.withoutData() : block.bytes();
-    if (!budget.take(this, bytes.length, this::wake)) {
+    if (!budget.take(this, identity, bytes.length, watcher)) {
       return false;
     }
     call.onNext(Wire.block(bytes));
@@ -258,6 +270,10 @@ final class DeliverStream implements Budget.Holder {
     call.onCompleted();
   }
 
+  private synchronized void onRefused() {
+    end(Status.SERVICE_UNAVAILABLE);
+  }
+
   private void onCancelled() {
     synchronized (this) {
       finish();
@@ -266,6 +282,10 @@ final class DeliverStream implements Budget.Holder {
 
   @Override
   public void onTooSlow() {
+    if (arrivalOrNull != null) {
+      arrivalOrNull.giveWay(); // its reset also frees the block that waits to be sent
+      return;
+    }
     abort(
         io.grpc.Status.RESOURCE_EXHAUSTED.withDescription(
             "this stream was not read for long while others wait"));

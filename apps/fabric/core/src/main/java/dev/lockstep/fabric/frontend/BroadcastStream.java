@@ -1,15 +1,16 @@
 package dev.lockstep.fabric.frontend;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.capacity.Capacity;
 import dev.lockstep.fabric.block.EnvelopeForm;
-import dev.lockstep.fabric.deliver.Budget;
 import dev.lockstep.fabric.node.Commands.Verdict;
+import dev.lockstep.grpc.Arrival;
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.hyperledger.fabric.protos.orderer.BroadcastResponse;
 
@@ -22,12 +23,19 @@ final class BroadcastStream implements StreamObserver<byte[]> {
   private static final int MOST_ENVELOPES = 1_000;
   private static final long MOST_BYTES = 16L << 20;
 
-  /** Of all streams together; beyond that each has one envelope under way. */
-  static final long MOST_BYTES_OF_ALL = Budget.withinHeap(256L << 20);
+  /** Roughly the objects around an envelope, so that tiny ones count too. */
+  private static final int OVERHEAD_BYTES = 1024;
+
+  private static final Verdict BUSY =
+      new Verdict(
+          org.hyperledger.fabric.protos.common.Status.SERVICE_UNAVAILABLE,
+          "this client's share of the frontend is in use; try again later",
+          -1);
 
   private final ServerCallStreamObserver<byte[]> call;
   private final Function<ByteString, CompletableFuture<Verdict>> order;
-  private final AtomicLong bytesOfAll;
+  private final Capacity memory;
+  private final Arrival arrival = Arrival.of(Context.current());
 
   // Guarded by this.
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -40,34 +48,35 @@ final class BroadcastStream implements StreamObserver<byte[]> {
 
   /**
    * @param order checks an envelope and has it ordered
-   * @param bytesOfAll what all streams have under way
+   * @param memory counts what all streams have under way
    */
   BroadcastStream(
       ServerCallStreamObserver<byte[]> call,
       Function<ByteString, CompletableFuture<Verdict>> order,
-      AtomicLong bytesOfAll) {
+      Capacity memory) {
     this.call = call;
     this.order = order;
-    this.bytesOfAll = bytesOfAll;
+    this.memory = memory;
   }
 
   void begin() {
+    arrival.onRefusal(this::onRefused);
     call.disableAutoRequest();
     call.setOnCancelHandler(this::onCancelled);
+    call.setOnReadyHandler(this::answer);
     synchronized (this) {
       ask();
     }
   }
 
-  /** Reads one more envelope, if there is room for it. */
+  /** Reads one more envelope, if there is room for it and the client reads its answers. */
   private void ask() {
-    if (over || asked || clientDone) {
+    if (over || asked || clientDone || !call.isReady()) {
       return;
     }
+    // Well within its share, so that a client with a few streams is slowed and not refused.
     boolean room =
-        waiting.size() < MOST_ENVELOPES
-            && bytes < MOST_BYTES
-            && bytesOfAll.get() < MOST_BYTES_OF_ALL;
+        waiting.size() < MOST_ENVELOPES && bytes < Math.min(MOST_BYTES, memory.limit() / 8);
     if (room || waiting.isEmpty()) {
       asked = true;
       call.request(1);
@@ -92,13 +101,16 @@ final class BroadcastStream implements StreamObserver<byte[]> {
       return;
     }
     CompletableFuture<Verdict> verdict = order.apply(envelope);
+    // The intake has made room for it. It may outlive the stream in the queues.
+    Capacity.Claim claim = memory.claim(arrival.identity());
+    claim.force(OVERHEAD_BYTES + message.length);
+    verdict.whenComplete((answer, failure) -> claim.close());
     synchronized (this) {
       if (over) {
         return;
       }
       waiting.add(new Waiting(verdict, message.length));
       bytes += message.length;
-      bytesOfAll.addAndGet(message.length);
     }
     verdict.thenRun(this::answer);
     synchronized (this) {
@@ -106,11 +118,17 @@ final class BroadcastStream implements StreamObserver<byte[]> {
     }
   }
 
+  /** The envelopes before the refused one still get their answers. */
+  private synchronized void onRefused() {
+    waiting.add(new Waiting(CompletableFuture.completedFuture(BUSY), 0));
+    answer();
+  }
+
   /** Sends the answers that are there, in order. */
   private synchronized void answer() {
     while (!over && !waiting.isEmpty() && waiting.peek().verdict.isDone()) {
       Waiting first = waiting.remove();
-      release(first);
+      bytes -= first.bytes;
       Verdict verdict = first.verdict.join();
       call.onNext(
           BroadcastResponse.newBuilder()
@@ -135,14 +153,8 @@ final class BroadcastStream implements StreamObserver<byte[]> {
     }
   }
 
-  private void release(Waiting one) {
-    bytes -= one.bytes;
-    bytesOfAll.addAndGet(-one.bytes);
-  }
-
   private void finish() {
     over = true;
-    waiting.forEach(this::release);
     waiting.clear();
   }
 

@@ -45,7 +45,6 @@ public final class Frontend implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Frontend.class);
   private static final int PROGRESS_SECONDS = 5;
   private static final long SENDING_BYTES = Budget.withinHeap(256L << 20);
-  private static final int MOST_STREAMS = 4_096;
 
   private final ScheduledExecutorService executor;
   private final Map<String, FrontendChannel> channels = new ConcurrentSkipListMap<>();
@@ -119,13 +118,15 @@ public final class Frontend implements AutoCloseable {
             });
     try {
       proxy = ServiceProxy.builder(cluster, settings.client).views(settings.views).build();
+      Budget sending = new Budget(SENDING_BYTES);
+      metrics.publish(List.of(sending.capacity()));
       deliver =
           new DeliverService(
               this::ledgerOrNull,
               new ChannelReaders(this::servedOrNull),
               executor,
-              new Budget(SENDING_BYTES),
-              MOST_STREAMS);
+              sending,
+              FrontendServer.MOST_STREAMS);
       deliver.reportTo(metrics);
       links = new NodeLinks(cluster, settings.client, settings.identity, settings.nodes, -1);
       Supplier<RulesVersion> rules = () -> RulesVersion.inForce(proxy.view(), settings.rules);
@@ -350,12 +351,14 @@ public final class Frontend implements AutoCloseable {
             settings.listen,
             tls,
             this::configs,
+            settings.cluster.limits().requestBytes(),
             () -> {
               Function<ByteString, CompletableFuture<Verdict>> stream = copies.openStream();
               return envelope -> metrics.broadcast(envelope, stream);
             },
             deliver,
             executor);
+    metrics.publish(server.capacities());
   }
 
   /** Where it listens, when it serves. */

@@ -1,20 +1,28 @@
 package dev.lockstep.fabric.frontend;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.capacity.Capacity;
+import dev.lockstep.capacity.Entrance;
 import dev.lockstep.fabric.config.ChannelConfig;
+import dev.lockstep.fabric.deliver.Budget;
 import dev.lockstep.fabric.deliver.CertificateHashes;
 import dev.lockstep.fabric.deliver.DeliverService;
 import dev.lockstep.fabric.deliver.Wire;
 import dev.lockstep.fabric.node.Commands.Verdict;
 import dev.lockstep.grpc.GrpcServer;
+import dev.lockstep.grpc.Intake;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -25,17 +33,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The gRPC server of a frontend: {@code orderer.AtomicBroadcast} as Fabric's clients know it. */
 final class FrontendServer implements AutoCloseable {
   private static final int MOST_MESSAGE_BYTES = 100 << 20;
   private static final int MOST_CALLS_PER_CONNECTION = 1_000;
+  private static final int MOST_BROADCASTS = 4_096;
+  private static final long MOST_CONNECTIONS =
+      Math.min(16_384, Runtime.getRuntime().maxMemory() / (128 << 10));
+  static final int MOST_STREAMS = 4_096;
 
   private final DeliverService deliver;
-  private final AtomicLong broadcastBytes = new AtomicLong();
+  private final List<Capacity> capacities;
   private final GrpcServer server;
 
   /**
@@ -52,6 +64,7 @@ final class FrontendServer implements AutoCloseable {
    * @param address port 0 for any free one
    * @param tls without, nothing is protected
    * @param channels the current configuration of each channel
+   * @param requestBytes the group's limit for one request
    * @param orders gives what takes the envelopes of a new Broadcast stream
    * @throws IOException if the port cannot be bound, or the certificates are of no use
    */
@@ -59,11 +72,31 @@ final class FrontendServer implements AutoCloseable {
       InetSocketAddress address,
       Optional<Tls> tls,
       Supplier<List<ChannelConfig>> channels,
+      int requestBytes,
       Supplier<Function<ByteString, CompletableFuture<Verdict>>> orders,
       DeliverService deliver,
       Executor executor)
       throws IOException {
     this.deliver = deliver;
+    // An envelope that is somewhat too large still gets Fabric's answer, and not gRPC's.
+    int messageBytes = (int) Math.min(MOST_MESSAGE_BYTES, 2L * requestBytes);
+    Capacity memory =
+        new Capacity("requests", Math.max(Budget.withinHeap(256L << 20), 2L * messageBytes));
+    Capacity broadcasts = new Capacity("calls", MOST_BROADCASTS);
+    Capacity streams = new Capacity("streams", MOST_STREAMS);
+    Intake intake =
+        new Intake(
+            new Entrance(MOST_CONNECTIONS),
+            method -> method.equals(Wire.DELIVER.getFullMethodName()) ? streams : broadcasts,
+            memory,
+            1,
+            messageBytes,
+            Status.RESOURCE_EXHAUSTED,
+            executor);
+    capacities =
+        Stream.concat(
+                intake.entrance().capacities().stream(), Stream.of(broadcasts, streams, memory))
+            .toList();
     ServerServiceDefinition service =
         ServerServiceDefinition.builder(Wire.SERVICE)
             .addMethod(
@@ -72,9 +105,7 @@ final class FrontendServer implements AutoCloseable {
                     responses -> {
                       BroadcastStream stream =
                           new BroadcastStream(
-                              (ServerCallStreamObserver<byte[]>) responses,
-                              orders.get(),
-                              broadcastBytes);
+                              (ServerCallStreamObserver<byte[]>) responses, orders.get(), memory);
                       stream.begin();
                       return stream;
                     }))
@@ -86,14 +117,24 @@ final class FrontendServer implements AutoCloseable {
     // Peers ping once a minute, also when they have no stream; what is not permitted ends the
     // connection.
     NettyServerBuilder builder =
-        GrpcServer.builder(address, MOST_MESSAGE_BYTES, Duration.ofSeconds(10))
+        GrpcServer.builder(address, messageBytes, Duration.ofSeconds(10))
             .executor(executor)
             .maxConcurrentCallsPerConnection(MOST_CALLS_PER_CONNECTION)
-            .addService(ServerInterceptors.intercept(service, new CertificateHashes()));
-    if (tls.isPresent()) {
-      builder.sslContext(context(tls.get(), channels).build());
-    }
+            .addService(ServerInterceptors.intercept(service, new CertificateHashes(), intake));
+    intake.install(
+        builder,
+        tls.isPresent()
+            ? InternalProtocolNegotiators.serverTls(context(tls.get(), channels).build())
+            : InternalProtocolNegotiators.serverPlaintext(),
+        (channel, headers) -> identity(channel));
     server = GrpcServer.start(builder);
+  }
+
+  /** The client's certificate, or else its address. */
+  private static Object identity(Channel channel) {
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
+    ByteString hash = tls == null ? null : CertificateHashes.hashOrNull(tls.engine().getSession());
+    return hash != null ? hash : Intake.address(channel);
   }
 
   private static SslContextBuilder context(Tls tls, Supplier<List<ChannelConfig>> channels)
@@ -113,6 +154,10 @@ final class FrontendServer implements AutoCloseable {
     } catch (IllegalArgumentException | CertificateException e) {
       throw new IOException("the TLS key and certificates are of no use: " + e.getMessage(), e);
     }
+  }
+
+  List<Capacity> capacities() {
+    return capacities;
   }
 
   int port() {

@@ -13,6 +13,7 @@ import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.node.Commands.Verdict;
 import dev.lockstep.fabric.node.KnownEnvelopes;
 import dev.lockstep.fabric.node.ParsedEnvelope;
+import io.grpc.Context;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -66,7 +67,7 @@ final class Orders {
   }
 
   /**
-   * Takes an envelope in canonical encoding.
+   * Takes an envelope in canonical encoding. It is dropped if the current call ends while it waits.
    *
    * @return the answer to the client; never fails
    */
@@ -77,8 +78,13 @@ final class Orders {
     } catch (InvalidProtocolBufferException e) {
       return refused(Status.BAD_REQUEST, "the message is no envelope");
     }
+    Context caller = Context.current();
     return signatures.check(
-        () -> isSigned(bytes, envelope), signed -> take(bytes, envelope, signed, CONFIG_ATTEMPTS));
+        () -> !caller.isCancelled() && isSigned(bytes, envelope),
+        signed ->
+            caller.isCancelled()
+                ? CompletableFuture.completedFuture(Submitter.ABANDONED)
+                : take(bytes, envelope, signed, CONFIG_ATTEMPTS, caller));
   }
 
   private boolean isSigned(ByteString bytes, Envelope envelope) {
@@ -99,7 +105,7 @@ final class Orders {
   }
 
   private CompletableFuture<Verdict> take(
-      ByteString bytes, Envelope envelope, boolean signed, int attempts) {
+      ByteString bytes, Envelope envelope, boolean signed, int attempts, Context caller) {
     // The configuration may change meanwhile, and all that follows must see the same one.
     Map<String, ChannelConfig> seen = new HashMap<>();
     BroadcastVerdict verdict =
@@ -119,7 +125,7 @@ final class Orders {
     if (verdict.proposalOrNull() == null) {
       // If the nodes forbid it, they have a newer configuration, which may be one of maintenance.
       return submitter
-          .submit(bytes, false)
+          .submit(bytes, false, caller)
           .thenCompose(
               ordered ->
                   ordered.status() == Status.FORBIDDEN
@@ -128,6 +134,7 @@ final class Orders {
                           envelope,
                           signed,
                           attempts - 1,
+                          caller,
                           verdict.channelId(),
                           new Verdict(ordered.status(), ordered.info(), config.sequence() + 1))
                       : CompletableFuture.completedFuture(ordered));
@@ -146,7 +153,7 @@ final class Orders {
     }
     Envelope wrapped = ConfigEnvelopes.wrap(verdict.proposalOrNull(), identity, Instant.now());
     return submitter
-        .submit(wrapped.toByteString(), true)
+        .submit(wrapped.toByteString(), true, caller)
         .thenCompose(
             ordered -> {
               FrontendChannel channel = channels.apply(verdict.channelId());
@@ -154,7 +161,8 @@ final class Orders {
                 channel.updates().onAnswered(envelope);
               }
               return ordered.isStale()
-                  ? again(bytes, envelope, signed, attempts - 1, verdict.channelId(), ordered)
+                  ? again(
+                      bytes, envelope, signed, attempts - 1, caller, verdict.channelId(), ordered)
                   : CompletableFuture.completedFuture(ordered);
             });
   }
@@ -174,6 +182,7 @@ final class Orders {
       Envelope envelope,
       boolean signed,
       int attempts,
+      Context caller,
       String channel,
       Verdict stale) {
     FrontendChannel served = channels.apply(channel);
@@ -187,7 +196,7 @@ final class Orders {
         .thenCompose(
             known ->
                 known
-                    ? take(bytes, envelope, signed, attempts)
+                    ? take(bytes, envelope, signed, attempts, caller)
                     : refused(Status.SERVICE_UNAVAILABLE, stale.info()));
   }
 }

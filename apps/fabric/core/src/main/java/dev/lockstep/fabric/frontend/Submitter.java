@@ -6,6 +6,7 @@ import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.node.Commands;
 import dev.lockstep.fabric.node.Commands.Verdict;
 import dev.lockstep.services.command.RefusedException;
+import io.grpc.Context;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,9 @@ final class Submitter {
   private static final int COMMAND_BYTES = 512 << 10;
   private static final int REQUEST_OVERHEAD_BYTES = 1024;
 
+  static final Verdict ABANDONED =
+      new Verdict(Status.SERVICE_UNAVAILABLE, "the stream that brought it has ended", -1);
+
   private final Invoker group;
   private final Supplier<RulesVersion> rules;
   private final int requestBytes;
@@ -47,7 +51,7 @@ final class Submitter {
 
   /** A configuration travels alone, because nodes refuse a command as a whole. */
   private record Waiting(
-      ByteString envelope, boolean isConfig, CompletableFuture<Verdict> verdict) {}
+      ByteString envelope, boolean isConfig, Context caller, CompletableFuture<Verdict> verdict) {}
 
   /**
    * @param requestBytes the group's limit for one request
@@ -61,11 +65,11 @@ final class Submitter {
   }
 
   /**
-   * Has an envelope ordered.
+   * Has an envelope ordered, unless its caller goes before its turn.
    *
    * @return the verdict of the group; SERVICE_UNAVAILABLE if there is none. Never fails
    */
-  CompletableFuture<Verdict> submit(ByteString envelope, boolean isConfig) {
+  CompletableFuture<Verdict> submit(ByteString envelope, boolean isConfig, Context caller) {
     if (envelope.size() > requestBytes - REQUEST_OVERHEAD_BYTES) {
       String info =
           String.format(
@@ -74,7 +78,7 @@ final class Submitter {
               envelope.size(), requestBytes - REQUEST_OVERHEAD_BYTES);
       return CompletableFuture.completedFuture(new Verdict(Status.BAD_REQUEST, info, -1));
     }
-    Waiting waiting = new Waiting(envelope, isConfig, new CompletableFuture<>());
+    Waiting waiting = new Waiting(envelope, isConfig, caller, new CompletableFuture<>());
     synchronized (queue) {
       queue.add(waiting);
     }
@@ -83,14 +87,23 @@ final class Submitter {
   }
 
   private void send() {
+    List<Waiting> abandoned = new ArrayList<>();
+    send(abandoned);
+    abandoned.forEach(each -> each.verdict.complete(ABANDONED));
+  }
+
+  private void send(List<Waiting> abandoned) {
     while (true) {
       List<Waiting> command;
       synchronized (queue) {
         if (queue.isEmpty() || underWay >= UNDER_WAY || (underWay > 0 && queue.size() < MANY)) {
           return;
         }
+        command = next(abandoned);
+        if (command.isEmpty()) {
+          return;
+        }
         underWay++;
-        command = next();
         byte[] bytes = Commands.submit(command.stream().map(Waiting::envelope).toList());
         // Called in here, so that no other thread's command overtakes this one.
         group
@@ -100,10 +113,14 @@ final class Submitter {
     }
   }
 
-  private List<Waiting> next() {
+  private List<Waiting> next(List<Waiting> abandoned) {
     List<Waiting> command = new ArrayList<>();
     long bytes = OVERHEAD_BYTES;
     while (!queue.isEmpty() && command.size() < Commands.MOST_ENVELOPES) {
+      if (queue.peek().caller.isCancelled()) {
+        abandoned.add(queue.remove());
+        continue;
+      }
       bytes += queue.peek().envelope.size() + OVERHEAD_BYTES;
       if (!command.isEmpty() && (bytes > commandBytes || !mayShare(command.get(0), queue.peek()))) {
         break;

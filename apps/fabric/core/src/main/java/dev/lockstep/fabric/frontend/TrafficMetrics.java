@@ -2,6 +2,8 @@ package dev.lockstep.fabric.frontend;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.lockstep.capacity.Capacity;
+import dev.lockstep.capacity.CapacityMetrics;
 import dev.lockstep.fabric.deliver.DeliverEvents;
 import dev.lockstep.fabric.node.Commands.Verdict;
 import io.micrometer.core.instrument.DistributionSummary;
@@ -41,6 +43,10 @@ final class TrafficMetrics implements DeliverEvents {
 
   TrafficMetrics(Predicate<String> isChannel) {
     this.isChannel = isChannel;
+  }
+
+  void publish(List<Capacity> capacities) {
+    CapacityMetrics.publish(capacities, registry);
   }
 
   String scrape() {

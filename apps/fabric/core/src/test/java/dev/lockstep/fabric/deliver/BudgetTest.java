@@ -10,7 +10,7 @@ class BudgetTest {
   private final AtomicInteger woken = new AtomicInteger();
 
   private boolean take(Budget.Holder holder, long bytes) {
-    return budget.take(holder, bytes, woken::incrementAndGet);
+    return budget.take(holder, holder, bytes, woken::incrementAndGet);
   }
 
   @Test
@@ -23,7 +23,7 @@ class BudgetTest {
     budget.giveBack(one);
     assertThat(woken).hasValue(1);
     assertThat(take(two, 30)).isTrue();
-    assertThat(budget.heldBytes()).isEqualTo(30);
+    assertThat(budget.capacity().used()).isEqualTo(30);
   }
 
   @Test
@@ -39,6 +39,6 @@ class BudgetTest {
     take(() -> {}, 20);
     budget.giveBack(one);
     budget.giveBack(one);
-    assertThat(budget.heldBytes()).isEqualTo(20);
+    assertThat(budget.capacity().used()).isEqualTo(20);
   }
 }

@@ -51,6 +51,7 @@ class MutualTlsTest {
             new InetSocketAddress("127.0.0.1", 0),
             Optional.of(tls),
             List::of,
+            1 << 20,
             () -> envelope -> CompletableFuture.completedFuture(Commands.Verdict.ORDERED),
             new DeliverService(
                 any -> null, new ChannelReaders(any -> null), executor, new Budget(1), 1),
