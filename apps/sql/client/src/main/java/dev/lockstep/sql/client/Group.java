@@ -192,6 +192,9 @@ final class Group {
   private static SQLException unanswered(Throwable cause) {
     if (cause instanceof ForbiddenException forbidden) {
       return SqlErrors.forbidden(forbidden);
+    } else if (cause instanceof InvocationException call
+        && call.outcome() == InvocationException.Outcome.BUSY) {
+      return SqlErrors.exception("53000", "the group is overloaded: " + cause.getMessage());
     }
     boolean unknown =
         !(cause instanceof InvocationException invocation)

@@ -13,6 +13,7 @@ import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLTransientConnectionException;
+import java.sql.SQLTransientException;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -58,6 +59,7 @@ public final class SqlErrors {
     Maker maker =
         switch (sqlState) {
           case "08001", "08004" -> SQLTransientConnectionException::new;
+          case "53000" -> SQLTransientException::new;
           case "57014" -> SQLTimeoutException::new;
           default ->
               BY_CLASS.getOrDefault(

@@ -5,9 +5,7 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -21,13 +19,15 @@ final class Backend implements AutoCloseable {
     final Prepared statement;
     final List<Argument> arguments;
     final Formats formats;
+    final long bytes;
     @Nullable Result result;
     int sent;
 
-    Portal(Prepared statement, List<Argument> arguments, Formats formats) {
+    Portal(Prepared statement, List<Argument> arguments, Formats formats, int messageBytes) {
       this.statement = statement;
       this.arguments = arguments;
       this.formats = formats;
+      bytes = statement.bytes + 2L * messageBytes;
     }
   }
 
@@ -38,13 +38,15 @@ final class Backend implements AutoCloseable {
   private final Catalog catalog;
   private final Transactions transactions;
   private final Statements statements;
-  private final PreparedStatements prepared = new PreparedStatements();
-  private final Map<String, Portal> portals = new HashMap<>();
+  private final PreparedStatements prepared;
+  private final Kept<Portal> portals;
   private volatile boolean isExecuting;
 
   Backend(Database database, Link link, Settings settings, int processId) throws SQLException {
     this.link = link;
     this.settings = settings;
+    prepared = new PreparedStatements(link.memory());
+    portals = new Kept<>(link.memory());
     catalogSession = database.client().openSession();
 
     transactions =
@@ -53,7 +55,6 @@ final class Backend implements AutoCloseable {
     catalog = new Catalog(database, catalogSession, settings, transactions);
     statements =
         new Statements(database, link, settings, transactions, catalog, prepared, processId);
-    link.allow(database.messageBytes());
     link.filterNotices(settings::shows);
   }
 
@@ -97,6 +98,7 @@ final class Backend implements AutoCloseable {
   }
 
   private FrontendMessage next() throws IOException, SQLException {
+    link.release();
     try {
       return link.nextWithin(
           transactions.status() == 'I'
@@ -198,14 +200,15 @@ final class Backend implements AutoCloseable {
       arguments.add(
           statement.argument(i, length == -1 ? null : message.bytes(length), formats.isBinary(i)));
     }
-    Portal portal = new Portal(statement, arguments, Formats.read(message));
+    Portal portal =
+        new Portal(statement, arguments, Formats.read(message), message.body().capacity());
     message.end();
-    if (!name.isEmpty() && portals.containsKey(name)) {
+    if (!name.isEmpty() && portals.has(name)) {
       throw Errors.of("42P03", "cursor \"" + name + "\" already exists");
     } else if (!name.isEmpty() && portals.size() >= PORTALS_MAX) {
       throw Errors.of("54000", "a connection may have at most " + PORTALS_MAX + " open portals");
     }
-    portals.put(name, portal);
+    portals.put(name, portal, portal.bytes);
     link.begin('2').send();
   }
 
@@ -218,6 +221,7 @@ final class Backend implements AutoCloseable {
   }
 
   private static boolean namesStatement(FrontendMessage message) throws SQLException {
+    message.requireBody();
     byte kind = message.body().get();
     if (kind != 'S' && kind != 'P') {
       throw Errors.malformed("a message names neither a statement nor a portal");
@@ -264,7 +268,8 @@ final class Backend implements AutoCloseable {
 
   private void execute(FrontendMessage message, boolean describes)
       throws IOException, SQLException {
-    Portal portal = portal(message.string());
+    String name = message.string();
+    Portal portal = portal(name);
     int most = message.int32();
     message.end();
     Sql sql = portal.statement.sql;
@@ -277,8 +282,12 @@ final class Backend implements AutoCloseable {
       link.begin('I').send();
       return;
     }
-    Result result = portal.result != null ? portal.result : start(portal, describes);
-    portal.result = result;
+    Result result = portal.result;
+    if (result == null) {
+      result = start(portal, describes);
+      portal.result = result;
+      portals.recount(name, portal.bytes + result.bytes());
+    }
     if (describes && !hasNoColumns) {
       describe(portal.statement, result.columns(), portal.formats);
     }
@@ -334,6 +343,9 @@ final class Backend implements AutoCloseable {
 
   @Override
   public void close() throws SQLException {
+    prepared.clear();
+    portals.clear();
+    transactions.cursors().closeAfter(0);
     try (catalogSession) {
       transactions.close();
     }

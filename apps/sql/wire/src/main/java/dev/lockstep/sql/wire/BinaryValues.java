@@ -150,7 +150,7 @@ final class BinaryValues {
   }
 
   private static byte[] take(ByteBuffer in, int length) {
-    return new FrontendMessage(' ', in).bytes(length);
+    return new FrontendMessage(' ', in, false).bytes(length);
   }
 
   private static SQLException unsupported(PgType type) {

@@ -2,6 +2,7 @@ package dev.lockstep.sql.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.lockstep.capacity.Capacity;
 import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Copy {
   private static final long BYTES_MAX = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
+
+  /** The rows are held in a growing buffer, as bytes, and as text. */
+  private static final int COPIES = 3;
+
   private static final int BATCH_ROWS = 500;
 
   /** What a value takes in a command beside its text. */
@@ -126,6 +131,14 @@ final class Copy {
 
   Result out(Result result) throws IOException, SQLException {
     List<Result.Column> columns = Objects.requireNonNullElse(result.columns(), List.of());
+    Capacity.Claim unread = link.memory().sending(result);
+    try (unread) {
+      send(columns, result);
+    }
+    return Result.of("COPY " + result.rows().size());
+  }
+
+  private void send(List<Result.Column> columns, Result result) throws IOException, SQLException {
     announce('H', columns.size());
     if (format.hasHeader()) {
       send(columns.stream().<@Nullable String>map(Result.Column::name).toList());
@@ -138,7 +151,6 @@ final class Copy {
       send(values);
     }
     link.begin('c').send();
-    return Result.of("COPY " + result.rows().size());
   }
 
   private void announce(char type, int columns) throws IOException {
@@ -151,12 +163,19 @@ final class Copy {
 
   /** Receives the rows, and inserts them in steps of about so many bytes. */
   Result in(Transactions transactions, int stepBytes) throws IOException, SQLException {
+    try (Capacity.Claim claim = link.memory().forRequest()) {
+      return in(transactions, stepBytes, claim);
+    }
+  }
+
+  private Result in(Transactions transactions, int stepBytes, Capacity.Claim claim)
+      throws IOException, SQLException {
     List<Column> columns = columns();
     List<Object> atTheEnd =
         catalog.rows(AT_THE_END, table(), Catalog.OWN_NAME).stream().map(row -> row[0]).toList();
     announce('G', columns.size());
     link.flush();
-    String data = receive();
+    String data = receive(claim);
     transactions.beginImplicit();
     long inserted = 0;
     int read = 0;
@@ -258,12 +277,17 @@ final class Copy {
             .toArray());
   }
 
-  private String receive() throws IOException, SQLException {
+  private String receive(Capacity.Claim claim) throws IOException, SQLException {
     ByteArrayOutputStream data = new ByteArrayOutputStream();
     for (FrontendMessage message = link.next(); message.type() != 'c'; message = link.next()) {
       switch (message.type()) {
         case 'd' -> {
-          requireSize((long) data.size() + message.body().remaining());
+          message.requireBody();
+          long size = (long) data.size() + message.body().remaining();
+          requireSize(size);
+          if (!claim.resize(COPIES * size)) {
+            throw Memory.full("messages");
+          }
           data.writeBytes(message.body().array());
         }
         case 'f' -> throw Errors.of("57014", "COPY from stdin failed: " + message.string());
@@ -273,7 +297,12 @@ final class Copy {
             throw Errors.malformed(
                 "unexpected message type " + (int) message.type() + " during COPY from stdin");
       }
+      link.release();
+      // The client's time starts anew with each row.
+      claim.awaitCaller(false);
+      claim.awaitCaller(true);
     }
+    claim.awaitCaller(false);
     return FrontendMessage.text(data.toByteArray());
   }
 

@@ -2,9 +2,7 @@ package dev.lockstep.sql.wire;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +48,12 @@ final class Cursors {
     }
   }
 
-  private final Map<String, Cursor> open = new HashMap<>();
+  private final Kept<Cursor> open;
   private long declared;
+
+  Cursors(Memory memory) {
+    open = new Kept<>(memory);
+  }
 
   Result declare(Sql sql, boolean isInBlock, Query runner) throws SQLException {
     int at = 2;
@@ -69,18 +71,18 @@ final class Cursors {
       throw sql.syntaxError(at);
     } else if (!isInBlock && !options.contains("WITH HOLD")) {
       throw Errors.of("25P01", "DECLARE CURSOR can only be used in transaction blocks");
-    } else if (open.containsKey(sql.value(1))) {
+    } else if (open.has(sql.value(1))) {
       throw Errors.of("42P03", "cursor \"" + sql.value(1) + "\" already exists");
     } else if (open.size() == CURSORS_MAX) {
       throw Errors.of("54000", "a connection may have at most " + CURSORS_MAX + " open cursors");
     }
-    open.put(
-        sql.value(1), new Cursor(runner.run(sql.part(at + 1, sql.size())), ++declared, options));
+    Result result = runner.run(sql.part(at + 1, sql.size()));
+    open.put(sql.value(1), new Cursor(result, ++declared, options), result.bytes());
     return Result.of("DECLARE CURSOR");
   }
 
   boolean has(String name) {
-    return open.containsKey(name);
+    return open.has(name);
   }
 
   @Nullable List<Result.Column> columns(String name) throws SQLException {
@@ -134,7 +136,8 @@ final class Cursors {
       open.clear();
       return Result.of("CLOSE CURSOR ALL");
     }
-    open.values().remove(find(sql.value(1)));
+    find(sql.value(1));
+    open.remove(sql.value(1));
     return Result.of("CLOSE CURSOR");
   }
 
@@ -144,10 +147,10 @@ final class Cursors {
   }
 
   void closeAfter(long count) {
-    open.values().removeIf(each -> each.number > count);
+    open.removeIf(each -> each.number > count);
   }
 
   void endTransaction() {
-    open.values().removeIf(each -> !each.options.contains("WITH HOLD"));
+    open.removeIf(each -> !each.options.contains("WITH HOLD"));
   }
 }

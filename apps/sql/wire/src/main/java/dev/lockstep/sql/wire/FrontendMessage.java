@@ -8,9 +8,19 @@ import java.nio.charset.CharacterCodingException;
 import java.sql.SQLException;
 import org.jspecify.annotations.NullMarked;
 
-/** A message from the client. Reading past its end throws {@link BufferUnderflowException}. */
+/**
+ * A message from the client. Reading past its end throws {@link BufferUnderflowException}.
+ *
+ * @param isSkipped whether there was no room for its body
+ */
 @NullMarked
-record FrontendMessage(char type, ByteBuffer body) {
+record FrontendMessage(char type, ByteBuffer body, boolean isSkipped) {
+  void requireBody() throws SQLException {
+    if (isSkipped) {
+      throw Memory.full("messages");
+    }
+  }
+
   int int16() {
     return Short.toUnsignedInt(body.getShort());
   }
@@ -30,6 +40,7 @@ record FrontendMessage(char type, ByteBuffer body) {
 
   /** Text up to a zero byte. */
   String string() throws SQLException {
+    requireBody();
     int length = 0;
     for (ByteBuffer ahead = body.duplicate(); ahead.get() != 0; ) {
       length++;

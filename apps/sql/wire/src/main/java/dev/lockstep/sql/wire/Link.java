@@ -2,31 +2,42 @@ package dev.lockstep.sql.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.lockstep.capacity.Capacity;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The messages of one connection. What is sent waits in a buffer until {@link #flush}. */
 @NullMarked
 final class Link {
   static final int STARTUP_BYTES_MAX = 10_000;
 
+  /** A message is held as bytes, as text, as a statement and as a command. */
+  private static final int COPIES = 4;
+
   private final Socket socket;
   private final DataInputStream in;
   private final DataOutputStream out;
   private final List<FrontendMessage> ahead = new ArrayList<>();
+
+  /** Those of the message that is being handled, and of the one ahead. */
+  private final ArrayDeque<Capacity.Claim> claims = new ArrayDeque<>();
+
+  private @Nullable Memory memory;
   private int mostBytes = STARTUP_BYTES_MAX;
   private Predicate<String> shown = severity -> true;
 
@@ -36,8 +47,26 @@ final class Link {
     out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
   }
 
-  void allow(int messageBytes) {
+  /** The client has logged in. */
+  void allow(int messageBytes, Memory share) {
     mostBytes = messageBytes;
+    memory = share;
+  }
+
+  Memory memory() {
+    return Objects.requireNonNull(memory);
+  }
+
+  /** The messages that were taken have been handled. */
+  void release() {
+    while (claims.size() > ahead.size()) {
+      claims.remove().close();
+    }
+  }
+
+  void releaseAll() {
+    ahead.clear();
+    release();
   }
 
   /** The first message, which has no type. */
@@ -58,7 +87,8 @@ final class Link {
     if (ahead.isEmpty()) {
       ahead.add(read((char) in.readUnsignedByte()));
     }
-    return new FrontendMessage(ahead.get(0).type(), ahead.get(0).body().duplicate());
+    return new FrontendMessage(
+        ahead.get(0).type(), ahead.get(0).body().duplicate(), ahead.get(0).isSkipped());
   }
 
   private FrontendMessage read(char type) throws IOException, SQLException {
@@ -71,12 +101,27 @@ final class Link {
               + mostBytes
               + " bytes");
     }
-    // It allocates as the bytes arrive.
-    byte[] body = in.readNBytes(length - Integer.BYTES);
-    if (body.length < length - Integer.BYTES) {
-      throw new EOFException();
+    int size = length - Integer.BYTES;
+    if (memory == null) {
+      return new FrontendMessage(type, body(size), false);
     }
-    return new FrontendMessage(type, ByteBuffer.wrap(body));
+    Capacity.Claim claim = memory.forRequest();
+    claims.add(claim);
+    // Short ones always pass, so that a client can end its transaction.
+    if (size > STARTUP_BYTES_MAX && !claim.resize((long) COPIES * size)) {
+      in.skipNBytes(size);
+      return new FrontendMessage(type, ByteBuffer.allocate(0), true);
+    }
+    claim.awaitCaller(size > STARTUP_BYTES_MAX);
+    ByteBuffer body = body(size);
+    claim.awaitCaller(false);
+    return new FrontendMessage(type, body, false);
+  }
+
+  private ByteBuffer body(int size) throws IOException {
+    byte[] body = new byte[size];
+    in.readFully(body);
+    return ByteBuffer.wrap(body);
   }
 
   /**

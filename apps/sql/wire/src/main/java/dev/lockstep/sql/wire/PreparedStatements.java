@@ -1,34 +1,22 @@
 package dev.lockstep.sql.wire;
 
 import java.sql.SQLException;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * A connection's prepared statements, within a share of the heap. The one without a name is
- * replaced by the next.
- */
+/** A connection's prepared statements. The one without a name is replaced by the next. */
 @NullMarked
 final class PreparedStatements {
-  private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 64;
+  private final Kept<Prepared> byName;
 
-  private final Map<String, Prepared> byName = new HashMap<>();
-  private long bytes;
+  PreparedStatements(Memory memory) {
+    byName = new Kept<>(memory);
+  }
 
   void add(String name, Prepared statement) throws SQLException {
-    if (name.isEmpty()) {
-      byName.put(name, statement);
-    } else if (byName.containsKey(name)) {
+    if (!name.isEmpty() && byName.has(name)) {
       throw Errors.of("42P05", "prepared statement \"" + name + "\" already exists");
-    } else if (bytes + size(name, statement) > BYTES_MAX) {
-      throw Errors.of(
-          "54000",
-          "this connection's prepared statements take too much memory; close some, or give the front a larger heap");
-    } else {
-      byName.put(name, statement);
-      bytes += size(name, statement);
     }
+    byName.put(name, statement, statement.bytes);
   }
 
   Prepared get(String name) throws SQLException {
@@ -40,16 +28,10 @@ final class PreparedStatements {
   }
 
   void remove(String name) {
-    Prepared removed = byName.remove(name);
-    bytes -= removed == null ? 0 : size(name, removed);
+    byName.remove(name);
   }
 
   void clear() {
     byName.clear();
-    bytes = 0;
-  }
-
-  private static long size(String name, Prepared statement) {
-    return name.isEmpty() ? 0 : name.length() + statement.bytes;
   }
 }

@@ -2,6 +2,7 @@ package dev.lockstep.sql.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.lockstep.capacity.Capacity;
 import dev.lockstep.sql.jdbc.PostgresText;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -24,11 +25,36 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 record Result(String tag, @Nullable List<Result.Column> columns, List<@Nullable Object[]> rows) {
+  private static final int OBJECT_BYTES = 32;
+
   /** The modifier is PostgreSQL's {@code atttypmod}. */
   record Column(String name, PgType type, int modifier) {}
 
   static Result of(String tag) {
     return new Result(tag, null, List.of());
+  }
+
+  /** Roughly what its rows take of the heap. */
+  long bytes() {
+    long bytes = 0;
+    for (@Nullable Object[] row : rows) {
+      bytes += bytesOf(row);
+    }
+    return bytes;
+  }
+
+  private static long bytesOf(@Nullable Object value) {
+    long bytes = OBJECT_BYTES;
+    if (value instanceof String text) {
+      bytes += text.length();
+    } else if (value instanceof byte[] binary) {
+      bytes += binary.length;
+    } else if (value instanceof Object[] parts) {
+      for (Object part : parts) {
+        bytes += bytesOf(part);
+      }
+    }
+    return bytes;
   }
 
   /** Sends RowDescription, or NoData. */
@@ -55,6 +81,14 @@ record Result(String tag, @Nullable List<Result.Column> columns, List<@Nullable 
   }
 
   void sendRows(Link link, int from, int to, Formats formats, Catalog catalog)
+      throws IOException, SQLException {
+    Capacity.Claim unread = link.memory().sending(new Result(tag, columns, rows.subList(from, to)));
+    try (unread) {
+      writeRows(link, from, to, formats, catalog);
+    }
+  }
+
+  private void writeRows(Link link, int from, int to, Formats formats, Catalog catalog)
       throws IOException, SQLException {
     List<Column> all = Objects.requireNonNullElse(columns, List.of());
     Map<Integer, Iterator<byte[]>> binary = new HashMap<>();

@@ -41,7 +41,7 @@ final class Transactions implements AutoCloseable {
       String name, String sessionName, Settings.State settings, long cursors, int listens) {}
 
   private final Settings settings;
-  private final Cursors cursors = new Cursors();
+  private final Cursors cursors;
   private final Listening listening;
   private final Link link;
   private final int timeoutMillis;
@@ -61,6 +61,7 @@ final class Transactions implements AutoCloseable {
     this.settings = settings;
 
     this.link = link;
+    cursors = new Cursors(link.memory());
     listening = new Listening(link, processId);
     this.timeoutMillis = timeoutMillis;
   }

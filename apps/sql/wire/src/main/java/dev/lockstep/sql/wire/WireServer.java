@@ -1,5 +1,6 @@
 package dev.lockstep.sql.wire;
 
+import dev.lockstep.capacity.Capacity;
 import dev.lockstep.sql.client.SqlClient;
 import java.io.Closeable;
 import java.io.IOException;
@@ -11,13 +12,11 @@ import java.nio.BufferUnderflowException;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,8 +50,15 @@ public final class WireServer implements AutoCloseable {
    * @param timeout for each statement
    * @param isolation null gives PostgreSQL's, or REPEATABLE READ in a database from an earlier
    *     release
+   * @param memoryBytes the most for messages, and as much for results and for what sessions keep
    */
-  public record Options(int port, Duration timeout, @Nullable Isolation isolation) {}
+  public record Options(
+      int port, Duration timeout, @Nullable Isolation isolation, long memoryBytes) {
+    /** Options that give each of the three a quarter of the heap. */
+    public Options(int port, Duration timeout, @Nullable Isolation isolation) {
+      this(port, timeout, isolation, Runtime.getRuntime().maxMemory() / 4);
+    }
+  }
 
   /**
    * A user, and the client as which it acts. The client stays the caller's to close.
@@ -92,8 +98,10 @@ public final class WireServer implements AutoCloseable {
   private final SecureRandom random = new SecureRandom();
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
-  /** Connections that have not logged in, oldest first. */
-  private final Deque<Socket> strangers = new ConcurrentLinkedDeque<>();
+  private final Capacity strangers = new Capacity("strangers", STRANGERS_MAX);
+  private final Capacity requests;
+  private final Capacity kept;
+  private final Capacity answers;
 
   /** By their process id and secret key together. */
   private final Map<Long, Backend> backends = new ConcurrentHashMap<>();
@@ -112,6 +120,9 @@ public final class WireServer implements AutoCloseable {
    * @throws SQLException if the group does not answer the first, or does not run PostgreSQL
    */
   public WireServer(List<Login> logins, Options options) throws IOException, SQLException {
+    requests = new Capacity("requests", options.memoryBytes);
+    kept = new Capacity("kept", options.memoryBytes);
+    answers = new Capacity("answers", options.memoryBytes);
     accounts = logins.stream().map(login -> new Account(login, options)).toList();
     accounts.get(0).database();
     try {
@@ -139,13 +150,10 @@ public final class WireServer implements AutoCloseable {
     while (!listener.isClosed()) {
       try {
         Socket socket = listener.accept();
-        Socket oldest = strangers.size() < STRANGERS_MAX ? null : strangers.poll();
-        if (oldest != null) {
-          close(oldest);
-        }
-        strangers.add(socket);
+        Capacity.Claim stranger = strangers.claim(socket.getInetAddress(), () -> close(socket));
+        stranger.displace(1);
         sockets.add(socket);
-        start("lockstep-wire-session", () -> serve(socket));
+        start("lockstep-wire-session", () -> serve(socket, stranger));
       } catch (IOException e) {
         LOG.debug("no connection was accepted: {}", e.toString());
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
@@ -153,13 +161,14 @@ public final class WireServer implements AutoCloseable {
     }
   }
 
-  private void serve(Socket socket) {
-    try (socket) {
+  private void serve(Socket socket, Capacity.Claim stranger) {
+    try (socket;
+        stranger) {
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(LOGIN_MILLIS);
       Link link = new Link(socket);
       try {
-        converse(socket, link);
+        converse(socket, link, stranger);
       } catch (SQLException e) {
         link.report('E', Errors.fields("FATAL", e));
       } catch (BufferUnderflowException e) {
@@ -177,12 +186,12 @@ public final class WireServer implements AutoCloseable {
     } catch (IOException e) {
       LOG.debug("a connection ended: {}", e.toString());
     } finally {
-      strangers.remove(socket);
       sockets.remove(socket);
     }
   }
 
-  private void converse(Socket socket, Link link) throws IOException, SQLException {
+  private void converse(Socket socket, Link link, Capacity.Claim stranger)
+      throws IOException, SQLException {
     FrontendMessage startup = link.startup();
     int code = startup.int32();
     for (int declined = 0; declined < 2 && (code == TLS || code == GSSAPI); declined++) {
@@ -204,12 +213,15 @@ public final class WireServer implements AutoCloseable {
             .findFirst()
             .orElse(accounts.get(0));
     account.scram.authenticate(link);
-    strangers.remove(socket);
     socket.setSoTimeout(0);
     Database database = account.database();
     if (!account.room.tryAcquire()) {
       throw Errors.of("53300", "sorry, too many clients already; the limit is " + SESSIONS_MAX);
     }
+    stranger.close();
+    link.allow(
+        database.messageBytes(),
+        new Memory(requests, kept, answers, account.user, () -> close(socket)));
     int processId = processIds.incrementAndGet();
     long key = (long) processId << Integer.SIZE | Integer.toUnsignedLong(random.nextInt());
     try (Backend backend =
@@ -220,6 +232,7 @@ public final class WireServer implements AutoCloseable {
       backend.run();
     } finally {
       backends.remove(key);
+      link.releaseAll();
       account.room.release();
     }
   }

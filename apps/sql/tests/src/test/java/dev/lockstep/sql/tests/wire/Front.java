@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /**
  * A front on a group of PostgreSQL replicas whose OIDs differ, and a plain server to compare with.
@@ -115,6 +116,15 @@ final class Front implements AutoCloseable {
     } catch (IOException | SQLException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  /** A further front on the same group, for these users. */
+  WireServer withMemory(long bytes, String... users) throws IOException, SQLException {
+    return new WireServer(
+        Stream.of(users)
+            .map(user -> new WireServer.Login(user, PASSWORD, cluster.client(), 1 << 20))
+            .toList(),
+        new WireServer.Options(0, Duration.ofSeconds(120), null, bytes));
   }
 
   /** It has the same user as the group, so that owners read the same. */

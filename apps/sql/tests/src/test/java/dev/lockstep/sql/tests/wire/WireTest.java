@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.sql.wire.WireServer;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -12,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
@@ -23,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyIn;
 
 /** The front's own rules, on one replica. */
 @Timeout(120)
@@ -302,6 +307,56 @@ class WireTest {
       assertThat(connection.isValid(10)).isTrue();
       Sockets.last.getOutputStream().write(bytes);
       return new String(Sockets.last.getInputStream().readAllBytes(), ISO_8859_1);
+    }
+  }
+
+  private static Connection connect(WireServer server, String user) throws SQLException {
+    return new Front.Server(server.port(), "any", user, Front.PASSWORD).connect();
+  }
+
+  private static boolean fits(Connection connection, String sql) {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+      return true;
+    } catch (SQLException e) {
+      assertThat(e.getSQLState()).as("%s", e).isEqualTo("53200");
+      return false;
+    }
+  }
+
+  @Test
+  void messagesAndCopiesOfOneUserLeaveMemoryForAnother() throws Exception {
+    String large = "SELECT length('" + "a".repeat(200_000) + "')";
+    try (WireServer server = group.withMemory(2_200_000, "ann", "bob");
+        Connection ann = connect(server, "ann");
+        Connection bob = connect(server, "bob")) {
+      ann.createStatement().execute("CREATE TABLE uploads (t text)");
+      try (Connection uploading = connect(server, "ann")) {
+        CopyIn copy =
+            uploading.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY uploads FROM STDIN");
+        for (int i = 0; i < 50; i++) {
+          copy.writeToCopy(new byte[8000], 0, 8000);
+        }
+        copy.flushCopy();
+        Await.until("the upload takes ann's share", () -> !fits(ann, large));
+        assertThat(fits(ann, "SELECT 1")).isTrue();
+        assertThat(fits(bob, large)).isTrue();
+      }
+      Await.until("the upload has ended", () -> fits(ann, large));
+    }
+  }
+
+  @Test
+  void cursorsCountForTheirUserUntilTheyAreClosed() throws Exception {
+    String declare = "DECLARE c%d CURSOR WITH HOLD FOR SELECT repeat('a', 300000)";
+    try (WireServer server = group.withMemory(1_000_000, "ann", "bob");
+        Connection ann = connect(server, "ann");
+        Connection bob = connect(server, "bob")) {
+      assertThat(fits(ann, declare.formatted(1)) && fits(ann, declare.formatted(2))).isTrue();
+      assertThat(fits(ann, declare.formatted(3))).isFalse();
+      assertThat(fits(bob, declare.formatted(1))).isTrue();
+      assertThat(fits(bob, "CLOSE ALL") && fits(ann, "CLOSE c1")).isTrue();
+      assertThat(fits(ann, declare.formatted(3))).isTrue();
     }
   }
 }
