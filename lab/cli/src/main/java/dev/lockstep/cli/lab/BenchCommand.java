@@ -4,6 +4,7 @@ import dev.lockstep.benchmarks.BenchOptions;
 import dev.lockstep.benchmarks.BenchResult;
 import dev.lockstep.benchmarks.Benchmark;
 import dev.lockstep.benchmarks.HistoryRun;
+import dev.lockstep.benchmarks.Overload;
 import dev.lockstep.benchmarks.Suite;
 import dev.lockstep.benchmarks.SuiteReport;
 import dev.lockstep.cli.Json;
@@ -161,6 +162,15 @@ final class BenchCommand implements Callable<Integer> {
               + " --warm-up, --seconds and --json count.")
   private Path suite;
 
+  @Option(
+      names = "--overload",
+      paramLabel = "DIR",
+      description =
+          "Offer up to ten times the capacity, from Java and through the HTTP and etcd gateways, and"
+              + " write overload.md and overload.svg in DIR; of the other options only --replicas,"
+              + " --warm-up (12), --seconds (4) and --json count.")
+  private Path overload;
+
   @Option(names = "--json", description = "Print one JSON object.")
   private boolean json;
 
@@ -170,8 +180,11 @@ final class BenchCommand implements Callable<Integer> {
   BenchCommand() {}
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     BenchOptions options = options();
+    if (overload != null) {
+      return runOverload();
+    }
     if (suite != null) {
       return runSuite(options);
     }
@@ -217,6 +230,29 @@ final class BenchCommand implements Callable<Integer> {
     }
     out.flush();
     return results.stream().allMatch(result -> result.operations() > 0) ? 0 : FAILED;
+  }
+
+  private int runOverload() throws IOException, InterruptedException {
+    Files.createDirectories(overload);
+    List<Overload.Curve> curves =
+        new OverloadRun(
+                replicas,
+                warmup == null ? 12 : warmup,
+                seconds == null ? 4 : seconds,
+                BenchCommand::show)
+            .run();
+    clearProgress();
+    String tables = Overload.tables(curves);
+    Files.writeString(overload.resolve("overload.md"), tables);
+    Files.writeString(overload.resolve("overload.svg"), Overload.plot(curves));
+    PrintWriter out = spec.commandLine().getOut();
+    if (json) {
+      Json.print(out, Map.of("curves", curves));
+    } else {
+      out.print(tables);
+    }
+    out.flush();
+    return curves.stream().anyMatch(curve -> Double.isNaN(curve.remaining())) ? FAILED : 0;
   }
 
   private int record(BenchOptions options) throws IOException {
