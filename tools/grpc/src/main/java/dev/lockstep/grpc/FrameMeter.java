@@ -195,12 +195,15 @@ final class FrameMeter extends Http2FrameListenerDecorator {
     }
 
     /** gRPC's clients report this code as RESOURCE_EXHAUSTED. */
-    private Void reset() throws Http2Exception {
+    private void reset() {
       long code = Http2Error.ENHANCE_YOUR_CALM.code();
-      onRstStreamRead(context, id, code);
+      try {
+        onRstStreamRead(context, id, code);
+      } catch (Http2Exception e) {
+        grpc.onError(context, false, e);
+      }
       grpc.resetStream(context, id, code, context.newPromise());
       context.channel().flush();
-      return null;
     }
   }
 }

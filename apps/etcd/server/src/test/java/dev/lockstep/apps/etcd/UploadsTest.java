@@ -21,6 +21,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.MetadataUtils;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +43,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 class UploadsTest {
   private static final int MEGABYTE = 1_000_000;
+  private static final int HEADERS = 1;
+  private static final int RST_STREAM = 3;
   private static final String PASSWORD = "fedcba9876543210";
   private static final PutRequest LARGE = put("k", "v".repeat(MEGABYTE)).build();
 
@@ -116,7 +120,7 @@ class UploadsTest {
     DataOutputStream out = new DataOutputStream(bytes);
     out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
     frame(out, 4, 0, 0, new byte[0]);
-    frame(out, 1, 4, 1, headers.toByteArray());
+    frame(out, HEADERS, 4, 1, headers.toByteArray());
     frame(out, 0, 0, 1, new byte[1]);
     frame(out, 0, 0, 1, ByteBuffer.allocate(4).putInt(MEGABYTE).array());
     return send(bytes.toByteArray());
@@ -174,6 +178,23 @@ class UploadsTest {
     closeSockets();
     Await.until("all is free", () -> metric("used", "requests") + metric("used", "calls") == 0);
     etcd.kv.put(LARGE);
+  }
+
+  @Test
+  @Tag("integration")
+  void aRefusedStreamThatItsClientLeavesOpenIsReset() throws Exception {
+    for (int i = 0; i < 3; i++) {
+      announceOverGrpc();
+    }
+    Await.until("three are counted", () -> metric("used", "requests") >= 9 * MEGABYTE);
+    DataInputStream in = new DataInputStream(announceOverGrpc().getInputStream());
+    List<Integer> types = new ArrayList<>();
+    while (!types.contains(RST_STREAM)) {
+      int head = in.readInt();
+      in.skipNBytes(5 + (head >>> 8));
+      types.add(head & 0xff);
+    }
+    assertThat(types).contains(HEADERS);
   }
 
   @Test
