@@ -20,7 +20,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Overload {
   private static final double[] MULTIPLES = {0.5, 1, 2, 5, 10};
-  private static final int CLOSED_LOOP_CALLS = 64;
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
   private static final long PATIENCE_NANOS = 5 * SECOND;
   private static final long TICK_NANOS = 1_000_000;
@@ -30,12 +29,14 @@ public final class Overload {
    * One way to a group, with calls of one size.
    *
    * @param call gives true for a success and false for a refusal
+   * @param saturating so many calls in flight use the capacity, and none is refused
    * @param callers the most calls in flight. One that is due beyond that is not sent
    * @param front the process that holds the Java client
    */
   public record Target(
       String name,
       Supplier<CompletableFuture<Boolean>> call,
+      int saturating,
       int callers,
       ProcessHandle front,
       List<ProcessHandle> replicas) {}
@@ -76,7 +77,7 @@ public final class Overload {
   }
 
   private static double closedLoop(Target target, int seconds) throws InterruptedException {
-    Tally tally = new Tally(target, Math.max(CLOSED_LOOP_CALLS, target.callers / 20));
+    Tally tally = new Tally(target, target.saturating);
     while (System.nanoTime() - tally.began < seconds * SECOND) {
       tally.window.call(() -> tally.call(System.nanoTime()));
     }

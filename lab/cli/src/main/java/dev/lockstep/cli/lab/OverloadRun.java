@@ -150,9 +150,10 @@ final class OverloadRun {
     String name = path + (value.length == 0 ? ", empty" : ", 99 kB");
     progress.accept(name);
     int callers = value.length > 0 || path.equals("HTTP") ? FEW_CALLERS : CALLERS;
+    int saturating = callers / (value.length > 0 ? 20 : 4);
     curves.add(
         Overload.measure(
-            new Overload.Target(name, call, callers, front, members), warmUp, seconds));
+            new Overload.Target(name, call, saturating, callers, front, members), warmUp, seconds));
     if (!front.isAlive() || !members.stream().allMatch(ProcessHandle::isAlive)) {
       throw new IOException("a process has ended under the load '" + name + "'");
     }
