@@ -15,6 +15,6 @@ public record Bounds(int bodyBytes, long bufferedBytes, int connections, int cal
   /** The usual bounds for this JVM's heap, which holds a body several times on its way. */
   public static Bounds forBodiesOf(int bodyBytes) {
     long buffered = Runtime.getRuntime().maxMemory() / 16;
-    return new Bounds((int) Math.min(bodyBytes, buffered), buffered, 2048, 1024, 32);
+    return new Bounds((int) Math.min(bodyBytes, buffered), buffered, 2048, 1400, 32);
   }
 }
