@@ -17,6 +17,7 @@ import dev.lockstep.apps.etcd.store.EtcdError;
 import dev.lockstep.apps.etcd.store.KeyRange;
 import dev.lockstep.testsupport.Await;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -137,20 +138,22 @@ class QuietWatchersTest {
 
   @Test
   void theNumberOfStreamsIsBounded() throws Exception {
-    Connection etcd = store.connect(1, Connection.withMemory(16 << 10));
-    try (Watches first = new Watches(etcd.channel)) {
-      first.create(Watches.of(get("a")));
-      try (Watches second = new Watches(etcd.channel);
-          Watches third = new Watches(etcd.channel)) {
-        second.create(Watches.of(get("a")));
-        assertRefused(EtcdError.TOO_MANY_REQUESTS, third::next);
-        etcd.put(put("a", ""));
-      }
-      Await.until(
-          "the end of the second",
-          () -> new Json(etcd.port).get("/metrics").body().contains("lockstep_etcd_streams 1.0\n"));
-      assertThat(etcd.keepAlive(7).getId()).isEqualTo(7);
+    // There is room for 16, of which one login gets three quarters.
+    Connection etcd = store.connect(1, Connection.withMemory(128 << 10));
+    List<Watches> open = new ArrayList<>();
+    for (int i = 0; i < 12; i++) {
+      open.add(new Watches(etcd.channel));
+      open.get(i).create(Watches.of(get("a")));
     }
+    try (Watches beyond = new Watches(etcd.channel)) {
+      assertRefused(EtcdError.TOO_MANY_REQUESTS, beyond::next);
+      etcd.put(put("a", ""));
+    }
+    open.forEach(Watches::close);
+    Await.until(
+        "their end",
+        () -> new Json(etcd.port).get("/metrics").body().contains("lockstep_etcd_streams 0.0\n"));
+    assertThat(etcd.keepAlive(7).getId()).isEqualTo(7);
   }
 
   @Test

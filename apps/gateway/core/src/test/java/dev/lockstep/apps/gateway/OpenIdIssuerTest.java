@@ -288,7 +288,9 @@ class OpenIdIssuerTest {
     for (int i = 0; i < 32; i++) {
       assertThat(listen(ann).readNBytes(11)).asString().isEqualTo(": listening");
     }
-    assertThat(listen(sign(claims("ann"), key)).readAllBytes()).asString().contains("limit");
+    assertThat(listen(sign(claims("ann"), key)).readAllBytes())
+        .asString()
+        .contains("\"status\":429", "event streams");
     assertThat(listen(sign(claims("bob"), key)).readNBytes(11)).asString().isEqualTo(": listening");
   }
 
