@@ -134,8 +134,8 @@ class ApprovalsTest {
         }
       }
     }
-    // Three of each owner, the client's and the authority's.
-    assertThat(keys).hasSize(5 * 3 + 2).doesNotHaveDuplicates();
+    // Four of each owner, and the client and the authority of the folder that has founded it.
+    assertThat(keys).hasSize(5 * 4 + 2).doesNotHaveDuplicates();
   }
 
   @Test

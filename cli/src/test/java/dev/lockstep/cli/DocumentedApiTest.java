@@ -42,6 +42,8 @@ class DocumentedApiTest {
           // Named as source code to read.
           "fabric.consortium.Directory",
           "fabric.node.OrderingService",
+          // The manual means the ledger's class of this name.
+          "network.Admission",
           // For the tests of this repository.
           "testsupport.Await",
           "testsupport.Sizes",

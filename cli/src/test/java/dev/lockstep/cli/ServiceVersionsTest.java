@@ -163,12 +163,25 @@ class ServiceVersionsTest extends GroupTest {
     assertThat(Shop.highest(group)).isEqualTo(1062);
 
     loseData(1, 2, 3, 4);
-    assertThat(ClusterDirectory.open(group.path("g")).view().build()).isPresent();
     assertThat(restore("@before", "")).contains("service version 2");
-    assertThat(ClusterDirectory.open(group.path("g")).view().build())
-        .as("other code may repeat the switch")
-        .isEmpty();
     Shop.bid(group, 1053);
     assertThat(Shop.highest(group)).isEqualTo(1052);
+  }
+
+  @Test
+  void otherCodeMayRepeatASwitchThatARestoreHasUndone() throws Exception {
+    start("--replicas 1");
+    group.ok("manager-keygen @g a");
+    group.ok("manager-keygen @g b");
+    group.ok("view @g set-managers @g/manager-a/public.yaml @g/manager-b/public.yaml --needed 2");
+    group.ok("backup @g/replica-0 @before");
+    group.ok("roll @g --classpath @v2");
+    group.ok("view @g upgrade-service");
+    assertThat(ClusterDirectory.open(group.path("g")).view().build()).isPresent();
+
+    loseData(0);
+    group.ok("restore @before @g --forget-later-decisions");
+
+    assertThat(ClusterDirectory.open(group.path("g")).view().build()).isEmpty();
   }
 }
