@@ -201,4 +201,20 @@ class OrganisationsTest extends GroupTest {
     group.refused("kv get @auditor/client-ann a --timeout 2");
     assertThat(group.refused("organisation @g lockstep --remove")).contains("runs replicas");
   }
+
+  @Test
+  void aBackupBringsItsPolicyToAFolderThatKnowsOnlyTheFirst() throws IOException {
+    startOne("");
+    group.ok("client-cert @g bob --role reader");
+    group.ok("grant @g role:reader none");
+    group.ok("kv put @g a 1");
+    group.ok("backup @g/replica-0 @backup");
+    loseData(0);
+    group.delete("g/views");
+
+    group.ok("restore @backup @g --forget-later-decisions");
+    group.ok("up @g");
+
+    assertThat(group.refused("kv get @g/client-bob a")).contains("lacks the right read");
+  }
 }

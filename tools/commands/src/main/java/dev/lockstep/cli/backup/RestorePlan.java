@@ -264,7 +264,10 @@ final class RestorePlan {
               + " --needed "
               + newest.managers().needed());
     }
-    if (newest.hasAccessPolicy() && !newest.access().equals(next.access())) {
+    // The backup may know later views than this folder.
+    boolean isContinued =
+        seen.size() == 1 || known.chain().stream().anyMatch(each -> each.view().equals(newest));
+    if (!isContinued && newest.hasAccessPolicy() && !newest.access().equals(next.access())) {
       throw new IOException(
           "the restore would undo the access policy that %s records. Use the cluster.yaml that belongs to that file, or move it away"
               .formatted(target.path().resolve("views")));
