@@ -272,6 +272,11 @@ final class Usages {
     }
 
     @Override
+    void prepare() {
+      group.ok("grant @g client create");
+    }
+
+    @Override
     void write(String client, int number) {
       group.ok("secret put @%s s%d @g/client/client.yaml".formatted(client, number));
     }
@@ -320,6 +325,7 @@ final class Usages {
 
     @Override
     void prepare() {
+      group.ok("grant @g client define");
       Workload.SQL.prepare(group);
     }
 
