@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -65,6 +66,16 @@ class RoundTripsTest {
     }
   }
 
+  /** After one late answer, a client asks all replicas for some seconds. This outlasts them. */
+  private static void assertCost(Cost expected, Work work) throws SQLException {
+    long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    Cost usual = cost(work);
+    while (!usual.equals(expected) && System.nanoTime() - until < 0) {
+      usual = cost(work);
+    }
+    assertThat(usual).isEqualTo(expected);
+  }
+
   /**
    * The usual one of several runs, because first runs and a busy machine cause more, and a late
    * replica less.
@@ -105,7 +116,7 @@ class RoundTripsTest {
     try (Connection connection = group.front.connect();
         Statement statement = connection.createStatement()) {
       statement.execute("SET TIME ZONE '" + zone + "'");
-      assertThat(cost(() -> statement.execute(sql))).isEqualTo(new Cost(roundTrips, statements));
+      assertCost(new Cost(roundTrips, statements), () -> statement.execute(sql));
     }
   }
 
@@ -150,19 +161,16 @@ class RoundTripsTest {
     try (SqlSession session = group.cluster.client().openSession()) {
       session.setAutoCommit(false);
       String update = "UPDATE item SET n = n + 1 WHERE id = ?";
-      assertThat(
-              cost(
-                  () -> {
-                    session.execute(SqlStatement.of(update, 1));
-                    session.execute(SqlStatement.of("SELECT n FROM item WHERE id = ?", 1));
-                    session.execute(SqlStatement.of(update, 2));
-                    session.executeBatch(
-                        IntStream.range(3, 13)
-                            .mapToObj(id -> SqlStatement.of(update, id))
-                            .toList());
-                    session.commit();
-                  }))
-          .isEqualTo(new Cost(24, 106));
+      assertCost(
+          new Cost(24, 106),
+          () -> {
+            session.execute(SqlStatement.of(update, 1));
+            session.execute(SqlStatement.of("SELECT n FROM item WHERE id = ?", 1));
+            session.execute(SqlStatement.of(update, 2));
+            session.executeBatch(
+                IntStream.range(3, 13).mapToObj(id -> SqlStatement.of(update, id)).toList());
+            session.commit();
+          });
     }
   }
 }
