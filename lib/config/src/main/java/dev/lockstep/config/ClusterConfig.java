@@ -294,11 +294,6 @@ public record ClusterConfig(
     return ClusterCopies.withMember(this, member(replica).at(host, peerPort, clientPort));
   }
 
-  /** The same cluster with other client authorities. */
-  public ClusterConfig withAuthorities(List<X509Certificate> authorities) {
-    return ClusterCopies.with(this, members, restored, authorities, joined);
-  }
-
   /**
    * Names everything that decides what is valid: replicas and clients that know it otherwise do not
    * talk to each other, and a log is not continued under another one. All of this file but names,
