@@ -6,6 +6,8 @@
 package main
 
 import (
+	"bytes"
+	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
 	"errors"
@@ -70,7 +72,13 @@ func verifyReceipt(text string) {
 	head, checkpoint, _ := strings.Cut(text, "\n\n")
 	lines := strings.Split(head, "\n")
 	require(len(lines) >= 3 && lines[0] == "c2sp.org/tlog-proof@v1", "not a receipt")
-	entry := must(base64.StdEncoding.DecodeString(strings.TrimPrefix(lines[1], "extra ")))
+	extra := must(base64.StdEncoding.DecodeString(strings.TrimPrefix(lines[1], "extra ")))
+	require(len(extra) == 150 || len(extra) == 246, "not an entry")
+	entry, opening := extra[:150], extra[150:]
+	for i := 0; i < 2 && len(opening) > 0; i++ {
+		salted := sha256.Sum256(bytes.Join([][]byte{{byte(i)}, opening[:32], opening[32+32*i:][:32]}, nil))
+		require(entry[0] == 2 && bytes.Equal(salted[:], entry[86+32*i:][:32]), "not the entry's opening")
+	}
 	index := must(strconv.ParseInt(strings.TrimPrefix(lines[2], "index "), 10, 64))
 	var proof tlog.RecordProof
 	for _, line := range lines[3:] {

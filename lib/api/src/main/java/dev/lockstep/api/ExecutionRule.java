@@ -20,8 +20,10 @@ public enum ExecutionRule {
   CHECKED_RANGES(4),
   /** A typed service has a quota. */
   TYPED_QUOTA(4),
-  /** {@link MessageContext#random} is a hash, and not a generator with 48 bits of state. */
+  /** {@link MessageContext#random} and new ids are hashes of a seed of 128 bits. */
   HASHED_RANDOM(5),
+  /** A ledger's entries have salted hashes, and no seed. */
+  BLINDED_ENTRIES(5),
   /** A command that throws has no result, where it had an empty one. */
   NO_RESULT_AFTER_EXCEPTION(5),
   /** Each {@link StoredService} has a quota, and gets even the smallest first one. */

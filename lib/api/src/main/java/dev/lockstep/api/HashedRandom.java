@@ -19,7 +19,7 @@ final class HashedRandom extends Random {
   /** Keeps these hashes apart from others of the same place. */
   private static final byte[] LABEL = "LOCKSTEP-RANDOM".getBytes(US_ASCII);
 
-  private final ByteBuffer input = ByteBuffer.allocate(LABEL.length + 5 * Long.BYTES);
+  private final ByteBuffer input = ByteBuffer.allocate(LABEL.length + 6 * Long.BYTES);
   private ByteBuffer hash = ByteBuffer.allocate(0);
   private long hashes;
   private boolean isSeeded;
@@ -32,7 +32,8 @@ final class HashedRandom extends Random {
         .putLong(batch.instance())
         .putLong(batch.timestampMicros())
         .putLong(position)
-        .putLong(batch.nonceSeed());
+        .putLong(batch.nonceSeed())
+        .putLong(batch.seedExtension());
   }
 
   /** A program that sets a seed gets the numbers that {@link Random} specifies for it. */

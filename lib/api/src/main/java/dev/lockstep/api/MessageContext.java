@@ -68,6 +68,7 @@ public final class MessageContext {
    * @param rulesVersion see {@link MessageContext#rulesVersion}
    * @param numberFloor above all numbers of the histories that restores have discarded, or 0; see
    *     {@link MessageContext#nextNumber}
+   * @param seedExtension 64 more bits of the seed, so that it cannot be found by trying
    */
   public record BatchContext(
       long instance,
@@ -77,7 +78,8 @@ public final class MessageContext {
       long nonceSeed,
       int serviceVersion,
       int rulesVersion,
-      long numberFloor) {
+      long numberFloor,
+      long seedExtension) {
     /** In a group that was never restored. */
     public BatchContext(
         long instance,
@@ -87,7 +89,16 @@ public final class MessageContext {
         long nonceSeed,
         int serviceVersion,
         int rulesVersion) {
-      this(instance, regency, leader, timestampMicros, nonceSeed, serviceVersion, rulesVersion, 0);
+      this(
+          instance,
+          regency,
+          leader,
+          timestampMicros,
+          nonceSeed,
+          serviceVersion,
+          rulesVersion,
+          0,
+          0);
     }
 
     /** Under version 1 of the group's rules. */
@@ -117,7 +128,8 @@ public final class MessageContext {
           nonceSeed,
           version,
           rulesVersion,
-          numberFloor);
+          numberFloor,
+          seedExtension);
     }
 
     /** The same under another version of the group's rules. */
@@ -130,7 +142,8 @@ public final class MessageContext {
           nonceSeed,
           serviceVersion,
           version,
-          numberFloor);
+          numberFloor,
+          seedExtension);
     }
 
     /** The same after a restore. */
@@ -143,7 +156,22 @@ public final class MessageContext {
           nonceSeed,
           serviceVersion,
           rulesVersion,
-          floor);
+          floor,
+          seedExtension);
+    }
+
+    /** The same with another seed. */
+    public BatchContext withSeed(long seed, long extension) {
+      return new BatchContext(
+          instance,
+          regency,
+          leader,
+          timestampMicros,
+          seed,
+          serviceVersion,
+          rulesVersion,
+          numberFloor,
+          extension);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.lockstep.typed;
 
 import dev.lockstep.api.Enrolment;
+import dev.lockstep.api.ExecutionRule;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.SortedStore;
@@ -206,13 +207,17 @@ final class Scope {
   UUID randomUuid() {
     requireCommand();
     MessageContext.BatchContext batch = context().batch();
+    boolean hasLongSeed = ExecutionRule.HASHED_RANDOM.holdsIn(context());
     ByteBuffer place =
-        ByteBuffer.allocate(5 * Long.BYTES)
+        ByteBuffer.allocate((hasLongSeed ? 6 : 5) * Long.BYTES)
             .putLong(batch.nonceSeed())
             .putLong(batch.timestampMicros())
             .putLong(batch.instance())
             .putLong(context().position())
             .putLong(uuids++);
+    if (hasLongSeed) {
+      place.putLong(batch.seedExtension());
+    }
     try {
       ByteBuffer hash = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(place.array()));
       // The bits of version 4, and of the variant of RFC 9562.

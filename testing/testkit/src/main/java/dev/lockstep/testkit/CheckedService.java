@@ -221,7 +221,8 @@ final class CheckedService<S extends Executable & Recoverable> {
             0,
             read.serviceVersion(),
             read.rulesVersion(),
-            read.batch().numberFloor());
+            read.batch().numberFloor(),
+            0);
     Result ordered =
         execute(
             copy.service,

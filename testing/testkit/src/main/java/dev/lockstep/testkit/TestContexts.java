@@ -111,7 +111,8 @@ public final class TestContexts {
             seeds.nextLong(),
             last.serviceVersion(),
             last.rulesVersion(),
-            last.numberFloor());
+            last.numberFloor(),
+            0);
     List<MessageContext> contexts = new ArrayList<>();
     for (UUID client : clients) {
       contexts.add(

@@ -138,7 +138,9 @@ public final class BatchExecution {
         delivery.timestampMicros(),
         delivery.nonceSeed().a(),
         delivery.view() == null ? 1 : delivery.view().serviceVersion(),
-        delivery.view() == null ? 1 : delivery.view().rulesVersion());
+        delivery.view() == null ? 1 : delivery.view().rulesVersion(),
+        0,
+        delivery.nonceSeed().b());
   }
 
   /** Does all that is left. */

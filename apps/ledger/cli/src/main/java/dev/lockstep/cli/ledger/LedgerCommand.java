@@ -182,8 +182,11 @@ final class LedgerCommand implements Runnable {
       throws IOException {
     Receipt receipt = TrustOptions.receipt(file);
     Entry entry = trust.verify(receipt, receipt::verify);
-    if (entry.kind() == Entry.Kind.ENROLMENT
-        && (appended != null || command != null || result != null)) {
+    boolean compares = appended != null || command != null || result != null;
+    if (entry.isBlinded() && compares) {
+      throw new VerificationException(
+          "the receipt's entry is blinded; get a receipt from its caller or an auditor");
+    } else if (entry.kind() == Entry.Kind.ENROLMENT && compares) {
       throw new VerificationException(
           "the receipt is for a caller's enrolment, not for a command or an appended file");
     }
@@ -206,8 +209,13 @@ final class LedgerCommand implements Runnable {
           case APPEND -> "file";
           case ENROLMENT -> "enrolment";
         };
-    report.say("  %s %s", subject, commandLine);
-    if (isCall) {
+    report.say(
+        "  %s %s",
+        subject,
+        entry.isBlinded()
+            ? "blinded: only a receipt of its caller or an auditor shows it"
+            : commandLine);
+    if (isCall && !entry.isBlinded()) {
       report.say("  result %s", resultLine);
     }
     return report.result(
@@ -220,9 +228,9 @@ final class LedgerCommand implements Runnable {
         "kind",
         isCall ? "command" : "file",
         "hash",
-        HexFormat.of().formatHex(entry.commandHash().array()),
+        entry.isBlinded() ? null : HexFormat.of().formatHex(entry.commandHash().array()),
         "resultHash",
-        HexFormat.of().formatHex(entry.resultHash().array()));
+        entry.isBlinded() ? null : HexFormat.of().formatHex(entry.resultHash().array()));
   }
 
   private static String compare(Bytes recorded, @Nullable Path file) throws IOException {

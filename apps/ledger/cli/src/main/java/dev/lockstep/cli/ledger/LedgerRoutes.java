@@ -12,6 +12,7 @@ import dev.lockstep.http.Problem;
 import dev.lockstep.http.Request;
 import dev.lockstep.http.Response;
 import dev.lockstep.http.Route;
+import dev.lockstep.http.User;
 import dev.lockstep.services.kv.KeyValueWrites;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -44,8 +45,12 @@ final class LedgerRoutes {
       @Field("call, append or enrolment.") String kind,
       @Field("When the group ordered it, in RFC 3339.") String time,
       @Field("The identity of its client.") String client,
-      @Field("The SHA-256 of the command, or the one that was appended.") String sha256,
-      String resultSha256,
+      @Field(
+              value =
+                  "The SHA-256 of the command, or the one that was appended. Only its caller and the auditors get it.",
+              optional = true)
+          @Nullable String sha256,
+      @Field(value = "The same of the result.", optional = true) @Nullable String resultSha256,
       @Field(
               value = "A command of at most 4 KiB, if the gateway's client is an auditor.",
               optional = true)
@@ -111,7 +116,10 @@ final class LedgerRoutes {
                 reading(
                     request ->
                         Response.text(
-                            routes.ledger.receipt(request.pathNumber("index")).toString()))),
+                            routes
+                                .ledger
+                                .receipt(request.pathNumber("index"), user(request))
+                                .toString()))),
         Route.post(
                 "/v1/ledger/verifications",
                 "verifyReceipt",
@@ -172,7 +180,7 @@ final class LedgerRoutes {
     boolean isAuditor = true;
     long newest = Math.min(size - 1, request.queryNumber("from", 0, Long.MAX_VALUE).orElse(size));
     for (long index = newest; index > Math.max(-1, newest - limit); index--) {
-      Entry entry = ledger.entry(index);
+      Entry entry = ledger.entry(index, user(request));
       byte[] command = isAuditor ? command(entry) : null;
       isAuditor &= command != null || !isShown(entry);
       entries.add(described(index, entry, command));
@@ -182,12 +190,18 @@ final class LedgerRoutes {
 
   private Response entry(Request request) {
     long index = request.pathNumber("index");
-    Entry entry = ledger.entry(index);
+    Entry entry = ledger.entry(index, user(request));
     return Response.json(described(index, entry, command(entry)));
   }
 
+  private static @Nullable String user(Request request) {
+    return request.user().map(User::subject).orElse(null);
+  }
+
   private static boolean isShown(Entry entry) {
-    return entry.kind() == Entry.Kind.CALL && entry.commandLength() <= SHOWN_COMMAND_BYTES;
+    return entry.kind() == Entry.Kind.CALL
+        && !entry.isBlinded()
+        && entry.commandLength() <= SHOWN_COMMAND_BYTES;
   }
 
   private byte @Nullable [] command(Entry entry) {
@@ -215,8 +229,8 @@ final class LedgerRoutes {
         entry.kind().name().toLowerCase(Locale.ROOT),
         entry.time().toString(),
         ClientNames.show(entry.context().client()),
-        HexFormat.of().formatHex(entry.commandHash().array()),
-        HexFormat.of().formatHex(entry.resultHash().array()),
+        entry.isBlinded() ? null : HexFormat.of().formatHex(entry.commandHash().array()),
+        entry.isBlinded() ? null : HexFormat.of().formatHex(entry.resultHash().array()),
         command,
         isKeyValue && command != null ? KeyValueWrites.describe(command).orElse(null) : null);
   }

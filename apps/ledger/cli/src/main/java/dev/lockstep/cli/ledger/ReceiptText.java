@@ -16,7 +16,7 @@ final class ReceiptText {
    */
   private static final Pattern RECEIPT =
       Pattern.compile(
-          "(c2sp\\.org/tlog-proof@v1)extra(.{200})index(\\d{1,17}?)((?:%s){0,63})(%sledger)(\\d{1,17}?)(%s)(\\u2014.*)"
+          "(c2sp\\.org/tlog-proof@v1)extra(.{200}|.{328})index(\\d{1,17}?)((?:%s){0,63})(%sledger)(\\d{1,17}?)(%s)(\\u2014.*)"
               .formatted(HASH, NAME, HASH));
 
   private static final Pattern SIGNATURE =

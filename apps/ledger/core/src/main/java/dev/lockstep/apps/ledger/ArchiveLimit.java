@@ -39,7 +39,7 @@ final class ArchiveLimit {
 
   /** Whether the last call would still not fit, or none would. Any thread. */
   boolean isFull(long usedBytes) {
-    return Math.max(refusedAt, usedBytes + Entry.BYTES) > bytes;
+    return Math.max(refusedAt, usedBytes + Entry.BYTES + Opening.BYTES) > bytes;
   }
 
   /** The reply to a call that does not fit. */

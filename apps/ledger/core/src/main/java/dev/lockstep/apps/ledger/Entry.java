@@ -17,6 +17,8 @@ import org.jspecify.annotations.NullMarked;
  * @param commandOffset where the command is among all commands, which the archive concatenates
  * @param commandHash SHA-256 of the command, or the hash that was appended
  * @param resultHash SHA-256 of the result
+ * @param isBlinded whether both hashes are salted and the context lacks its seed, as in the tree.
+ *     Only the caller and the auditors get the entry opened
  */
 @NullMarked
 public record Entry(
@@ -25,11 +27,13 @@ public record Entry(
     long commandOffset,
     int commandLength,
     Bytes commandHash,
-    Bytes resultHash) {
+    Bytes resultHash,
+    boolean isBlinded) {
   /** The length of every entry. */
   public static final int BYTES = 150;
 
-  private static final byte VERSION = 1;
+  private static final byte PLAIN = 1;
+  private static final byte BLINDED = 2;
 
   /** What made the entry. */
   public enum Kind {
@@ -44,6 +48,17 @@ public record Entry(
     ENROLMENT
   }
 
+  /** An entry with plain hashes. */
+  public Entry(
+      Kind kind,
+      MessageContext context,
+      long commandOffset,
+      int commandLength,
+      Bytes commandHash,
+      Bytes resultHash) {
+    this(kind, context, commandOffset, commandLength, commandHash, resultHash, false);
+  }
+
   /** The group's time when the call was ordered. */
   public Instant time() {
     return Instant.EPOCH.plus(context.timestampMicros(), ChronoUnit.MICROS);
@@ -54,22 +69,23 @@ public record Entry(
     return context.position() == TimedService.POSITION;
   }
 
-  /** Whether the service executed this command with this result. */
+  /** Whether it shows that the service executed this command with this result. */
   public boolean isCall(byte[] command, byte[] result) {
     return kind == Kind.CALL
+        && !isBlinded
         && Arrays.equals(commandHash.array(), Merkle.sha256(command))
         && Arrays.equals(resultHash.array(), Merkle.sha256(result));
   }
 
   byte[] encode() {
     return ByteBuffer.allocate(BYTES)
-        .put(VERSION)
+        .put(isBlinded ? BLINDED : PLAIN)
         .put((byte) kind.ordinal())
         .putLong(context.instance())
         .putLong(context.regency())
         .putInt(context.leader())
         .putLong(context.timestampMicros())
-        .putLong(context.batch().nonceSeed())
+        .putLong(isBlinded ? 0 : context.batch().nonceSeed())
         .putLong(context.client().getMostSignificantBits())
         .putLong(context.client().getLeastSignificantBits())
         .putLong(context.session())
@@ -83,7 +99,9 @@ public record Entry(
   }
 
   static Entry decode(byte[] bytes) {
-    if (bytes.length != BYTES || bytes[0] != VERSION || (bytes[1] & 0xff) >= Kind.values().length) {
+    if (bytes.length != BYTES
+        || (bytes[0] != PLAIN && bytes[0] != BLINDED)
+        || (bytes[1] & 0xff) >= Kind.values().length) {
       throw new VerificationException("the entry is damaged, or was written by a newer release");
     }
     ByteBuffer in = ByteBuffer.wrap(bytes).position(2);
@@ -96,7 +114,13 @@ public record Entry(
             in.getLong(),
             in.getInt());
     return new Entry(
-        Kind.values()[bytes[1]], context, in.getLong(), in.getInt(), hash(in), hash(in));
+        Kind.values()[bytes[1]],
+        context,
+        in.getLong(),
+        in.getInt(),
+        hash(in),
+        hash(in),
+        bytes[0] == BLINDED);
   }
 
   private static Bytes hash(ByteBuffer in) {

@@ -7,12 +7,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -257,6 +260,29 @@ final class Journal implements AutoCloseable {
     } catch (IOException gap) {
       return null;
     }
+  }
+
+  /** The answer to {@link Operation#OPENINGS} for one who may see these clients' calls, or null. */
+  byte @Nullable [] openings(long tile, Predicate<UUID> clients) {
+    if (tile < 0 || tile > Tile.lastIndex(0, size())) {
+      return null;
+    }
+    return read(
+        tree -> {
+          List<Entry> entries = tree.tile(0, tile).entries();
+          ByteBuffer all = ByteBuffer.allocate(entries.size() * Opening.BYTES);
+          for (int i = 0; i < entries.size(); i++) {
+            Entry entry = entries.get(i);
+            byte[] header =
+                entry.isBlinded() && clients.test(entry.context().client())
+                    ? commands(entry.commandOffset(), Opening.BYTES)
+                    : null;
+            if (header != null) {
+              all.put(i * Opening.BYTES, Opening.ofHeader(entry, header, 0).encode());
+            }
+          }
+          return all.array();
+        });
   }
 
   /** Whether the archive is checked, has no gaps, and reaches this size. */

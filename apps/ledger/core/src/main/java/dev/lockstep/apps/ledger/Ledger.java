@@ -20,7 +20,6 @@ import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.ServiceWrapper;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.api.TimedService;
-import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.view.Organisation;
 import java.io.IOException;
@@ -76,7 +75,7 @@ public sealed class Ledger
   /** The right to commit at a notary, whose answer is a receipt. */
   public static final String COMMIT = "commit";
 
-  /** An entry's hashes give a guessable command away, so a right on some keys is not enough. */
+  /** Entries show who called when, whatever the key was. So a right on some keys is not enough. */
   private static final List<Need> FOR_ENTRIES =
       List.of(Need.all(RECEIPT).or(Need.all(Need.READ)).or(Need.all(AUDIT)).or(Need.all(COMMIT)));
 
@@ -154,7 +153,7 @@ public sealed class Ledger
       case CALL -> serviceNeeds(Operation.argument(command), kind);
       case APPEND ->
           service instanceof Admission ? serviceNeeds(command, kind) : kind.defaultNeeds();
-      case HEAD, TILE, FRONTIER -> FOR_ENTRIES;
+      case HEAD, TILE, FRONTIER, OPENINGS -> FOR_ENTRIES;
       case COMMANDS, AUDITORS -> List.of(Need.all(AUDIT));
       case SIZE, COMPLETE, QUOTA, SET_QUOTA, SET_AUDITORS -> List.of();
     };
@@ -198,9 +197,9 @@ public sealed class Ledger
   /** The entry is made even in a full ledger, because no later command may overtake a deadline. */
   @Override
   public void onDeadline(MessageContext context, Outbox outbox) {
-    Bytes nothing = new Bytes(Merkle.sha256(new byte[0]));
-    Entry entry = new Entry(Entry.Kind.CALL, context, journal.commandBytes(), 0, nothing, nothing);
-    journal.append(context.instance(), List.of(entry.encode()), new byte[0]);
+    NewEntries entry = new NewEntries(journal);
+    entry.add(Entry.Kind.CALL, context, new byte[0]);
+    entry.appendToJournal(context.instance());
     ((TimedService) service).onDeadline(context, outbox);
   }
 
@@ -248,6 +247,10 @@ public sealed class Ledger
               ? journal.commands(Operation.number(query, 0), Operation.number(query, 1))
               : null;
       case COMPLETE -> new byte[] {(byte) (journal.hasAll(Operation.number(query, 0)) ? 1 : 0)};
+      case OPENINGS ->
+          journal.openings(
+              Operation.number(query, 0),
+              isAuditor(context) ? any -> true : context.client()::equals);
       default -> null;
     };
   }
@@ -359,7 +362,7 @@ public sealed class Ledger
     return switch (operation) {
       case CALL -> serviceMayUseReserve(Operation.argument(command));
       case SIZE, QUOTA, SET_QUOTA, AUDITORS, SET_AUDITORS -> true;
-      case APPEND, HEAD, TILE, FRONTIER, COMMANDS, COMPLETE -> false;
+      case APPEND, HEAD, TILE, FRONTIER, COMMANDS, COMPLETE, OPENINGS -> false;
     };
   }
 

@@ -6,8 +6,6 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Permissions;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.ServiceWrapper;
-import dev.lockstep.protocol.bytes.Bytes;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,22 +20,19 @@ final class LedgerBatch {
   private static final byte[] EMPTY = {};
 
   private final InnerService inner;
-  private final Journal journal;
   private final ArchiveLimit limit;
   private final AuditorList auditors;
   private final ManagedService.Approvals approvals;
   private final Function<MessageContext, Replier.Outbox> outboxes;
   private final Consumer<byte[]> replies;
-  private final List<byte[]> entries = new ArrayList<>();
-  private final ByteArrayOutputStream archived = new ByteArrayOutputStream();
+  private final NewEntries entries;
   private long instance;
 
   /** Adjacent commands that the service has not seen yet. */
   private final List<Call> group = new ArrayList<>();
 
-  /** The hash is taken first, because the service may change the command's array. */
   private record Call(
-      byte[] command, MessageContext context, long offset, byte[] hash, boolean wantsIndex) {}
+      byte[] command, MessageContext context, NewEntries.Begun entry, boolean wantsIndex) {}
 
   LedgerBatch(
       InnerService inner,
@@ -49,7 +44,7 @@ final class LedgerBatch {
       Consumer<byte[]> replies) {
     this.replies = replies;
     this.inner = inner;
-    this.journal = journal;
+    entries = new NewEntries(journal);
     this.limit = limit;
     this.auditors = auditors;
     this.approvals = approvals;
@@ -64,9 +59,9 @@ final class LedgerBatch {
       executeGroup();
     }
     if (operation == Operation.SIZE) {
-      answer(() -> withNumber(journal.size() + entries.size(), EMPTY));
+      answer(() -> withNumber(entries.nextIndex(), EMPTY));
     } else if (operation == Operation.QUOTA) {
-      answer(() -> limit.describe(usedBytes()));
+      answer(() -> limit.describe(entries.usedBytes()));
     } else if (operation == Operation.SET_QUOTA) {
       answer(() -> limit.set(Operation.argument(bytes), approvals));
     } else if (operation == Operation.AUDITORS) {
@@ -103,20 +98,12 @@ final class LedgerBatch {
     return refusal == null;
   }
 
-  private long usedBytes() {
-    return journal.usedBytes()
-        + (long) (entries.size() + group.size()) * Entry.BYTES
-        + archived.size();
-  }
-
-  private long offset() {
-    return journal.commandBytes() + archived.size();
-  }
-
   private void append(byte[] hash, MessageContext context) {
     executeGroup();
-    if (limit.allows(usedBytes() + Entry.BYTES)) {
-      addEntry(Entry.Kind.APPEND, new Call(EMPTY, context, offset(), hash, true), EMPTY);
+    if (limit.allows(entries.usedBytes() + NewEntries.bytesOf(context))) {
+      end(
+          new Call(EMPTY, context, entries.begin(Entry.Kind.APPEND, context, EMPTY, hash), true),
+          EMPTY);
     } else {
       replies.accept(limit.refusal());
     }
@@ -129,9 +116,10 @@ final class LedgerBatch {
       reply(context, wantsIndex, Operation.NO_ENTRY, result);
     } else if (!isAdmitted(command, context)) {
       return;
-    } else if (limit.allows(usedBytes() + Entry.BYTES + command.length)) {
-      group.add(new Call(command, context, offset(), Merkle.sha256(command), wantsIndex));
-      archived.writeBytes(command);
+    } else if (limit.allows(entries.usedBytes() + NewEntries.bytesOf(context) + command.length)) {
+      NewEntries.Begun entry =
+          entries.begin(Entry.Kind.CALL, context, command, Merkle.sha256(command));
+      group.add(new Call(command, context, entry, wantsIndex));
     } else {
       answer(limit::refusal);
     }
@@ -140,7 +128,7 @@ final class LedgerBatch {
   /** Appends the entries. At least one command must have been added. */
   void finish() {
     executeGroup();
-    journal.append(instance, entries, archived.toByteArray());
+    entries.appendToJournal(instance);
   }
 
   private void executeGroup() {
@@ -148,7 +136,7 @@ final class LedgerBatch {
         group.stream().map(Call::command).toList(),
         group.stream().map(Call::context).toList(),
         outboxes,
-        (result, i) -> addEntry(Entry.Kind.CALL, group.get(i), result));
+        (result, i) -> end(group.get(i), result));
     group.forEach(call -> recordEnrolment(call.context));
     group.clear();
   }
@@ -159,31 +147,12 @@ final class LedgerBatch {
     if (caller == null || !context.wasEnrolmentRead()) {
       return;
     }
-    byte[] encoded = Enrolments.encode(caller.enrolment());
-    entries.add(
-        new Entry(
-                Entry.Kind.ENROLMENT,
-                context,
-                offset(),
-                encoded.length,
-                new Bytes(Merkle.sha256(encoded)),
-                new Bytes(Merkle.sha256(EMPTY)))
-            .encode());
-    archived.writeBytes(encoded);
+    entries.add(Entry.Kind.ENROLMENT, context, Enrolments.encode(caller.enrolment()));
   }
 
-  private void addEntry(Entry.Kind kind, Call call, byte[] result) {
-    reply(call.context, call.wantsIndex, journal.size() + entries.size(), result);
-    Bytes resultHash = new Bytes(Merkle.sha256(result));
-    entries.add(
-        new Entry(
-                kind,
-                call.context,
-                call.offset,
-                call.command.length,
-                new Bytes(call.hash),
-                resultHash)
-            .encode());
+  private void end(Call call, byte[] result) {
+    reply(call.context, call.wantsIndex, entries.nextIndex(), result);
+    entries.end(call.entry, result);
   }
 
   /** A command that threw gets no index, which would make its reply look like a result. */

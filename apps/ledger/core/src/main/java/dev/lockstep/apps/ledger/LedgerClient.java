@@ -67,6 +67,7 @@ public final class LedgerClient implements Invoker {
           task -> new Thread(task, "lockstep-receipts"));
 
   // Guarded by this.
+  private final Openings openings;
   private @Nullable Signed last;
   private @Nullable Trust trust;
   private @Nullable RuntimeException failure;
@@ -85,6 +86,7 @@ public final class LedgerClient implements Invoker {
     this.proxy = proxy;
     members = new AnsweringMembers(proxy::askOne, System::nanoTime);
     replicas = new Sources(this::stores, FETCH_PATIENCE);
+    openings = new Openings(proxy::id, replicas, this::stores);
   }
 
   /** Proving a long chain of views is slow, so this is done once for each view. */
@@ -156,32 +158,63 @@ public final class LedgerClient implements Invoker {
   }
 
   /**
-   * A receipt for an entry, signed by members of the current view.
+   * A receipt for an entry, signed by members of the current view. It opens a {@linkplain
+   * Entry#isBlinded blinded} entry if this client is its caller or an auditor.
    *
    * @throws IndexOutOfBoundsException if there is no such entry
    * @throws InvocationException if too few replicas sign in time
    * @throws java.io.UncheckedIOException if no replica has the tiles
    * @throws ForkException from then on, if the group contradicts its last checkpoint
    */
-  public synchronized Receipt receipt(long index) {
+  public Receipt receipt(long index) {
+    return receipt(index, null);
+  }
+
+  /** The same for one of this client's users, for whom it opens only that user's calls. */
+  public synchronized Receipt receipt(long index, @Nullable String user) {
     Signed signed = including(index);
+    byte[] entry = signed.tree.entry(index);
     return new Receipt(
-        index, signed.tree.entry(index), signed.tree.inclusionProof(index), signed.head.note());
+        index,
+        entry,
+        opening(index, Entry.decode(entry), user),
+        signed.tree.inclusionProof(index),
+        signed.head.note());
+  }
+
+  private @Nullable Opening opening(long index, Entry entry, @Nullable String user) {
+    if (user == null) {
+      return openings.of(index, entry);
+    }
+    Opening opening =
+        entry.context().client().equals(proxy.id()) ? openings.of(index, entry) : null;
+    return opening != null && opening.isOf(user) ? opening : null;
   }
 
   /** The entry that a {@link #receipt} proves; it fails in the same ways. */
-  public synchronized Entry entry(long index) {
+  public Entry entry(long index) {
+    return entry(index, null);
+  }
+
+  /** The same for one of this client's users. */
+  public synchronized Entry entry(long index, @Nullable String user) {
+    Entry entry = leaf(index);
+    Opening opening = opening(index, entry, user);
+    return opening == null ? entry : opening.open(entry);
+  }
+
+  private synchronized Entry leaf(long index) {
     return Entry.decode(including(index).tree.entry(index));
   }
 
   /**
-   * The command of an entry, checked against its hash. Empty for an appended hash, and if no
-   * replica gives it: only auditors get commands.
+   * The command of an entry, checked against its hash. Empty for an appended hash, for a blinded
+   * entry, and if no replica gives it: only auditors get commands.
    */
   public Optional<byte[]> command(Entry entry) {
     synchronized (commands) {
       try {
-        return entry.kind() != Entry.Kind.APPEND
+        return entry.kind() != Entry.Kind.APPEND && !entry.isBlinded()
             ? Optional.of(commands.commands(List.of(entry)))
             : Optional.empty();
       } catch (UncheckedIOException notGiven) {
@@ -196,7 +229,7 @@ public final class LedgerClient implements Invoker {
     long high = size();
     while (low < high) {
       long middle = (low + high) >>> 1;
-      if (entry(middle).context().instance() <= instance) {
+      if (leaf(middle).context().instance() <= instance) {
         low = middle + 1;
       } else {
         high = middle;

@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The bound on a ledger's archive. Each entry counts {@link Entry#BYTES} and its command. A call
- * that does not fit is refused, and neither executed nor recorded.
+ * The bound on a ledger's archive. Each entry counts {@link Entry#BYTES}, and its command with its
+ * header. A call that does not fit is refused, and neither executed nor recorded.
  *
  * @param serial how often the managers have changed the quota
  */

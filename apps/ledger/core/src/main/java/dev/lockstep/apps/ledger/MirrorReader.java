@@ -19,7 +19,7 @@ public final class MirrorReader {
   private MirrorReader() {}
 
   /**
-   * Passes on all entries in their order, each with its command.
+   * Passes on all entries in their order, each opened and with its command.
    *
    * @param trust may be of any age, because the mirror has the certified views that followed
    * @param progress is told how many entries are read
@@ -75,7 +75,13 @@ public final class MirrorReader {
   private static void split(
       List<Entry> run, byte[] concatenated, BiConsumer<Entry, byte[]> entries) {
     ByteBuffer in = ByteBuffer.wrap(concatenated);
-    for (Entry entry : run) {
+    for (Entry stored : run) {
+      Entry entry = stored;
+      if (stored.isBlinded()) {
+        byte[] header = new byte[Opening.BYTES];
+        in.get(header);
+        entry = Opening.openWithSeed(stored, header);
+      }
       byte[] command = new byte[entry.commandLength()];
       in.get(command);
       entries.accept(entry, command);

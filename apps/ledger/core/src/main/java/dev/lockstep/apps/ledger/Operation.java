@@ -40,7 +40,12 @@ enum Operation {
    * Ordered, without an access policy; the next auditors, and the managers' approval of the bytes
    * so far.
    */
-  SET_AUDITORS(-1);
+  SET_AUDITORS(-1),
+  /**
+   * Direct: the i64 index of a tile of entries. Answers an {@link Opening} for each of them, or
+   * zeros in its place. Only auditors get those of other clients.
+   */
+  OPENINGS(Long.BYTES);
 
   /** In place of an index, for a read that made no entry. */
   static final long NO_ENTRY = Long.MAX_VALUE;
@@ -83,7 +88,7 @@ enum Operation {
     return switch (this) {
       case CALL, SIZE, QUOTA -> kind == CallKind.ORDERED || kind == CallKind.UNORDERED;
       case APPEND, SET_QUOTA, AUDITORS, SET_AUDITORS -> kind == CallKind.ORDERED;
-      case TILE, FRONTIER, COMMANDS, COMPLETE -> kind == CallKind.DIRECT;
+      case TILE, FRONTIER, COMMANDS, COMPLETE, OPENINGS -> kind == CallKind.DIRECT;
       case HEAD -> kind == CallKind.ATTESTATION;
     };
   }

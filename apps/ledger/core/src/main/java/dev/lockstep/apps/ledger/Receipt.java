@@ -3,13 +3,16 @@ package dev.lockstep.apps.ledger;
 import dev.lockstep.config.Trust;
 import dev.lockstep.crypto.SignedNote;
 import dev.lockstep.crypto.VerificationException;
+import dev.lockstep.protocol.bytes.Encoder;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Proves offline that an entry is in a group's ledger. Its text is a c2sp.org/tlog-proof with the
- * entry as its extra data.
+ * entry as its extra data. The opening of a blinded entry may follow it there.
  */
 @NullMarked
 public final class Receipt {
@@ -18,10 +21,17 @@ public final class Receipt {
 
   private final long index;
   private final byte[] entry;
+  private final @Nullable Opening opening;
   private final List<byte[]> path;
   private final SignedNote checkpoint;
 
-  Receipt(long index, byte[] entry, List<byte[]> path, SignedNote checkpoint) {
+  Receipt(
+      long index,
+      byte[] entry,
+      @Nullable Opening opening,
+      List<byte[]> path,
+      SignedNote checkpoint) {
+    this.opening = opening;
     this.index = index;
     this.entry = entry;
     this.path = path;
@@ -49,9 +59,12 @@ public final class Receipt {
     if (path.stream().anyMatch(hash -> hash.length != Merkle.HASH_BYTES)) {
       throw new VerificationException("a line of its path is not a SHA-256 hash");
     }
+    byte[] extra = SignedNote.base64(lines.get(1).substring("extra ".length()));
+    boolean isOpened = extra.length == Entry.BYTES + Opening.BYTES;
     return new Receipt(
         Long.parseLong(lines.get(2).substring("index ".length())),
-        SignedNote.base64(lines.get(1).substring("extra ".length())),
+        isOpened ? Arrays.copyOf(extra, Entry.BYTES) : extra,
+        isOpened ? new Opening(extra, Entry.BYTES) : null,
         path,
         SignedNote.parse(text.substring(split + 2)));
   }
@@ -62,7 +75,9 @@ public final class Receipt {
   }
 
   /**
-   * Checks the group's signatures and the path. Compare the entry with your command and result.
+   * Checks the group's signatures and the path. Compare the entry with your command and result. It
+   * stays {@linkplain Entry#isBlinded blinded} in a receipt that neither its caller nor an auditor
+   * has fetched.
    *
    * @throws VerificationException with the reason if the receipt is not valid
    */
@@ -73,7 +88,11 @@ public final class Receipt {
     if (!Merkle.isIncluded(index, head.size(), leaf, path, head.root().array())) {
       throw new VerificationException("its entry is not at that index of the signed tree");
     }
-    return Entry.decode(entry);
+    Entry proven = Entry.decode(entry);
+    if (opening != null && !opening.fits(proven)) {
+      throw new VerificationException("its hashes are not those that its entry commits to");
+    }
+    return opening == null ? proven : opening.open(proven);
   }
 
   private void refuseAsCut(long instance) {
@@ -91,7 +110,12 @@ public final class Receipt {
   public String toString() {
     Base64.Encoder base64 = Base64.getEncoder();
     StringBuilder out = new StringBuilder(FIRST_LINE);
-    out.append("\nextra ").append(base64.encodeToString(entry));
+    byte[] extra =
+        new Encoder()
+            .raw(entry)
+            .raw(opening == null ? new byte[0] : opening.encode())
+            .toByteArray();
+    out.append("\nextra ").append(base64.encodeToString(extra));
     out.append("\nindex ").append(index).append('\n');
     path.forEach(hash -> out.append(base64.encodeToString(hash)).append('\n'));
     return out.append('\n').append(checkpoint).toString();

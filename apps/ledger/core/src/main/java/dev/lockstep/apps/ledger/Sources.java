@@ -10,9 +10,11 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -115,7 +117,18 @@ final class Sources implements Tree.Loader {
         });
   }
 
+  /** The openings of a tile's entries, from a store that has a wanted one. */
+  byte[] openings(long tile, Predicate<byte[]> hasWanted) {
+    return first(
+        () -> "the openings of tile " + tile,
+        store -> Optional.of(store.openings(tile)).filter(hasWanted).orElse(null));
+  }
+
   private static boolean isIn(Entry entry, byte[] bytes, long start) {
+    if (entry.isBlinded()) {
+      Opening opening = Opening.ofHeader(entry, bytes, (int) (entry.commandOffset() - start));
+      return opening.fits(entry) && isIn(opening.open(entry), bytes, start);
+    }
     return entry.kind() == Entry.Kind.APPEND
         || Arrays.equals(
             entry.commandHash().array(),

@@ -140,7 +140,7 @@ class ArchiveGapsTest {
     Await.until("tile 6", () -> ask(Operation.TILE, 0, 6) != null);
     Await.until(
         "the warning", () -> ledger.warnings().toString().contains("entries 256 to 511, and is"));
-    assertThat(ask(Operation.COMMANDS, 5997, 3)).isEqualTo(bytes("abc"));
+    assertThat(ask(Operation.COMMANDS, 2000 * (Opening.BYTES + 3) - 3, 3)).isEqualTo(bytes("abc"));
     assertThat(hasAll(2000)).isFalse();
 
     lost = new byte[0];

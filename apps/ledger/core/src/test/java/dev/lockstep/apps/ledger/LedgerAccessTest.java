@@ -92,6 +92,7 @@ class LedgerAccessTest {
       table.check(Operation.HEAD, ATTESTATION, Operation.HEAD.withNumbers(1), readers);
       table.check(Operation.TILE, DIRECT, Operation.TILE.withNumbers(0, 0), readers);
       table.check(Operation.FRONTIER, DIRECT, Operation.FRONTIER.withNumbers(1), readers);
+      table.check(Operation.OPENINGS, DIRECT, Operation.OPENINGS.withNumbers(0), readers);
       table.check(Operation.COMMANDS, DIRECT, Operation.COMMANDS.withNumbers(0, 1));
       table.check(Operation.COMPLETE, DIRECT, Operation.COMPLETE.withNumbers(1), all);
       table.check(Operation.QUOTA, UNORDERED, Operation.QUOTA.withNumbers(), all);

@@ -25,6 +25,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -98,7 +99,12 @@ class LedgerTest {
               bytes("3")
             });
     assertThat(size()).isEqualTo(4);
-    List<Entry> entries = new Frontier(4, ask(AUDITOR, Operation.FRONTIER, 4)).tile(0).entries();
+    List<Entry> blinded = new Frontier(4, ask(AUDITOR, Operation.FRONTIER, 4)).tile(0).entries();
+    byte[] openings = ask(AUDITOR, Operation.OPENINGS, 0);
+    List<Entry> entries =
+        IntStream.range(0, 4)
+            .mapToObj(i -> new Opening(openings, i * Opening.BYTES).open(blinded.get(i)))
+            .toList();
     assertThat(entries.get(0).isCall(bytes("plain"), bytes("1"))).isTrue();
     assertThat(entries.get(1).isCall(bytes("throw"), bytes(""))).isTrue();
     assertThat(entries.get(2).isCall(bytes("file"), bytes("")))
@@ -122,9 +128,9 @@ class LedgerTest {
   @Test
   void oneOversizedCallDoesNotLeaveTheLedgerFull() throws IOException {
     ledger.close();
-    try (TestHost small = new TestHost(Map.of(LedgerQuota.PARAMETER, "756B"))) {
+    try (TestHost small = new TestHost(Map.of(LedgerQuota.PARAMETER, "1236B"))) {
       ledger = Ledger.around(small, new DeclaredReads());
-      batch(new byte[800]);
+      batch(new byte[1300]);
       fill(1);
       assertThat(ledger.conditions(new ServiceHealth.Group(List.of(0), List.of(0), ""))).isEmpty();
     }
@@ -133,20 +139,20 @@ class LedgerTest {
   @Test
   void callsBeyondTheQuotaAreNeitherExecutedNorRecorded() throws IOException {
     ledger.close();
-    try (TestHost small = new TestHost(Map.of(LedgerQuota.PARAMETER, "756B"))) {
+    try (TestHost small = new TestHost(Map.of(LedgerQuota.PARAMETER, "1236B"))) {
       ledger = Ledger.around(small, new DeclaredReads());
       fill(2);
       assertThat(ledger.warnings()).isEmpty();
       ServiceHealth.Group group = new ServiceHealth.Group(List.of(0), List.of(0), "");
       assertThat(ledger.conditions(group)).isEmpty();
-      batch(new byte[301]);
+      batch(new byte[493]);
       assertThat(ledger.conditions(group))
           .singleElement()
           .asString()
           .contains("DEGRADED", "ledger quota");
       byte[] append = Operation.APPEND.with(new byte[32]);
       byte[][] replies =
-          batch(new byte[301], append, new byte[0], bytes("x"), append, append, bytes("?"));
+          batch(new byte[493], append, new byte[0], bytes("x"), append, append, bytes("?"));
       for (int refused : new int[] {0, 3, 5}) {
         assertThatThrownBy(() -> ServiceWrapper.throwIfRefusal(replies[refused]))
             .hasMessageContaining("the ledger is full");
@@ -154,15 +160,15 @@ class LedgerTest {
       assertThat(replies[4]).isEqualTo(LedgerBatch.withNumber(4, new byte[0]));
       assertThat(replies[6]).isEqualTo(bytes("3"));
       assertThat(size()).isEqualTo(5);
-      assertThat(small.directory().resolve("ledger/commands")).hasSize(6);
-      assertThat(ledger.warnings()).singleElement().asString().contains("756 of its 756");
+      assertThat(small.directory().resolve("ledger/commands")).hasSize(5 * Opening.BYTES + 6);
+      assertThat(ledger.warnings()).singleElement().asString().contains("1236 of its 1236");
     }
   }
 
   @Test
   void onlyAFreshApprovalChangesTheQuotaAndASnapshotKeepsIt() throws IOException {
     ledger.setApprovals(Arrays::equals);
-    byte[] head = Operation.SET_QUOTA.withNumbers(1, 153);
+    byte[] head = Operation.SET_QUOTA.withNumbers(1, 249);
     byte[] approved = ByteBuffer.allocate(48).put(head).put(head).array();
     byte[] otherSize = ByteBuffer.wrap(approved.clone()).putLong(16, 1000).array();
     byte[][] replies =
@@ -179,7 +185,7 @@ class LedgerTest {
     ledger.restore(new ByteArrayInputStream(saved));
     fill(1);
     assertThat(batch(Operation.QUOTA.withNumbers())[0])
-        .isEqualTo(ByteBuffer.allocate(24).putLong(1).putLong(153).putLong(153).array());
+        .isEqualTo(ByteBuffer.allocate(24).putLong(1).putLong(249).putLong(249).array());
   }
 
   /** Entries and snapshots are stored and signed, so their bytes must never change. */
@@ -203,15 +209,17 @@ class LedgerTest {
   @Test
   void onlyAuditorsAndPeersGetCommandsAndBadQueriesGetNothing() {
     fill(300);
-    assertThat(ask(AUDITOR, Operation.COMMANDS, 1, 3)).isEqualTo(bytes("bca"));
-    assertThat(ask(new UUID(0, 2), Operation.COMMANDS, 1, 3)).isEqualTo(bytes("bca"));
+    assertThat(ask(AUDITOR, Operation.COMMANDS, Opening.BYTES, 3)).isEqualTo(bytes("abc"));
+    assertThat(ask(new UUID(0, 2), Operation.COMMANDS, Opening.BYTES, 3)).isEqualTo(bytes("abc"));
     assertThat(ask(new UUID(1, 2), Operation.COMMANDS, 1, 3)).isNull();
-    for (long bad : new long[] {-1, 901, 1L << 32, Long.MAX_VALUE, Long.MIN_VALUE}) {
+    for (long bad :
+        new long[] {-1, 300 * (Opening.BYTES + 3) + 1, 1L << 32, Long.MAX_VALUE, Long.MIN_VALUE}) {
       assertThat(ask(AUDITOR, Operation.COMMANDS, bad, 1)).isNull();
       assertThat(ask(AUDITOR, Operation.COMMANDS, 0, bad)).isNull();
       assertThat(ask(AUDITOR, Operation.TILE, bad, 0)).isNull();
       assertThat(ask(AUDITOR, Operation.TILE, 0, bad)).isNull();
       assertThat(ask(AUDITOR, Operation.FRONTIER, bad)).isNull();
+      assertThat(ask(AUDITOR, Operation.OPENINGS, bad)).isNull();
       assertThat(ledger.attest(Operation.HEAD.withNumbers(bad), contexts.unordered())).isNull();
     }
   }

@@ -18,6 +18,8 @@ const time = text => text.replace('T', ' ').replace(/(\.\d+)?Z/, ' UTC');
 function content(entry) {
   if (entry.description !== undefined) {
     return entry.description;
+  } else if (entry.sha256 === undefined) {
+    return html('small', {}, 'Only its caller and the auditors see it.');
   } else if (entry.command === undefined) {
     return [html('small', {}, `SHA-256 of a ${entry.kind === 'append' ? 'document' : 'command'} `), entry.sha256];
   }
@@ -92,7 +94,7 @@ async function check() {
     const {valid, reason, entry} =
       await call('v1/ledger/verifications', {receipt: byId('receipt').value});
     say(valid ? 'good' : 'bad', valid
-      ? `Valid: entry ${entry.index}, ordered at ${time(entry.time)}, with SHA-256 ${entry.sha256}.`
+      ? `Valid: entry ${entry.index}, ordered at ${time(entry.time)}, with ${entry.sha256 === undefined ? 'blinded hashes' : `SHA-256 ${entry.sha256}`}.`
       : `Not valid: ${reason}.`);
   } catch (failure) {
     say('warn', `Not checked: ${failure.message}`);

@@ -81,6 +81,10 @@ public record Transaction(
    */
   public Instant verify(Receipt receipt, Trust trust) {
     Entry entry = receipt.verify(trust);
+    if (entry.isBlinded()) {
+      throw new VerificationException(
+          "the receipt's entry is blinded; get a receipt from the client that committed it");
+    }
     byte[] command = command();
     if (!entry.isCall(command, NotaryWire.Status.COMMITTED.alone())
         && !entry.isCall(command, NotaryWire.Status.REPEATED.alone())) {
