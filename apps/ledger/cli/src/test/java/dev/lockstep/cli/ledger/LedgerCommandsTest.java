@@ -58,6 +58,9 @@ class LedgerCommandsTest {
     String byBob = "ledger mirror @g/client-bob @bobs --commands";
     assertThat(group.refused(byBob)).contains("ledger auditors");
     group.ok("ledger mirror @g/client-bob @public");
+    group.ok("ledger receipt @g/client-bob " + index + " --out @blinded");
+    assertThat(group.ok("ledger verify --trust @trust @blinded")).contains("blinded").doesNotContain("SHA-256");
+    assertThat(group.refused("ledger verify --trust @trust @blinded --file @deed")).contains("its caller or an auditor");
     group.ok("ledger auditors @g --add bob");
     assertThat(group.json("ledger auditors @g").get("auditors")).hasSize(1);
     group.ok(byBob);
@@ -92,7 +95,7 @@ class LedgerCommandsTest {
   @Test
   @Tag("slow")
   void aFullLedgerRefusesCallsAndCanStillBeManaged() throws IOException {
-    group.init("--replicas 1 --ledger --parameter ledger.bytes=1KiB");
+    group.init("--replicas 1 --ledger --parameter ledger.bytes=1216B");
     group.ok("up @g --service kv");
     String put = "kv @g put a " + "x".repeat(500);
     group.ok(put);
@@ -100,7 +103,7 @@ class LedgerCommandsTest {
     Files.writeString(group.path("deed"), "a deed");
     assertThat(group.refused("ledger append @g @deed")).contains("ledger is full");
     assertThat(group.path("deed.tlog-proof")).doesNotExist();
-    assertThat(group.run("status @g").out()).contains("of its 1024 bytes", "DEGRADED");
+    assertThat(group.run("status @g").out()).contains("of its 1216 bytes", "DEGRADED");
 
     assertThat(group.ok("kv @g get a")).startsWith("xxx");
     group.ok("ledger receipt @g 1 --out @receipt");
