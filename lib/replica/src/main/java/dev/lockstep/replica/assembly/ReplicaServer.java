@@ -11,6 +11,7 @@ import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.replica.Condition;
 import dev.lockstep.replica.ServiceReplica;
+import dev.lockstep.replica.access.Revocations;
 import dev.lockstep.replica.clients.ClientGate;
 import dev.lockstep.replica.clients.DirectQueryServer;
 import dev.lockstep.replica.clients.RequestHandover;
@@ -260,6 +261,11 @@ public final class ReplicaServer {
 
   public ReplicaMetrics metrics() {
     return metrics;
+  }
+
+  /** The clients that organisations have revoked, for a service with a port of its own. */
+  public Revocations revocations() {
+    return parts.executor().revocations();
   }
 
   public StatusReport status() {

@@ -5,48 +5,51 @@ import dev.lockstep.config.AccessPolicy;
 import dev.lockstep.config.Grants;
 import dev.lockstep.network.ClientConnection;
 import dev.lockstep.protocol.view.View;
-import java.util.function.Supplier;
+import dev.lockstep.replica.ServiceReplica;
+import dev.lockstep.replica.access.Revocations;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What the clients at the port for sessions may do. The port itself ends the connections of those
- * that are revoked or have expired.
- */
+/** What the clients at the port for sessions may do. The port itself ends expired connections. */
 @NullMarked
 final class SessionRights {
-  /** What a connection may do in one view. */
-  record Verdict(int view, boolean mayRead, boolean mayWrite) {}
+  /** What a connection may do in one view, while these clients are revoked. */
+  record Verdict(int view, Revocations revoked, boolean mayRead, boolean mayWrite) {}
 
   private final View first;
-  private volatile @Nullable Supplier<View> running;
+  private volatile @Nullable ServiceReplica running;
 
   SessionRights(View first) {
     this.first = first;
   }
 
-  /** From now on the replica's view counts, unless the first one is newer. */
-  void follow(Supplier<View> views) {
-    running = views;
+  /** From now on the replica's revocations count, and its view unless the first one is newer. */
+  void follow(ServiceReplica replica) {
+    running = replica;
   }
 
   /** On the connection's thread. */
   Verdict of(ClientConnection connection) {
-    Supplier<View> views = running;
-    View current = views == null ? first : views.get();
+    ServiceReplica replica = running;
+    View current = replica == null ? first : replica.view();
+    Revocations revoked = replica == null ? Revocations.NONE : replica.parts.revocations();
     View view = current.id() > first.id() ? current : first;
-    if (connection.attachment() instanceof Verdict known && known.view == view.id()) {
+    if (connection.attachment() instanceof Verdict known
+        && known.view == view.id()
+        && known.revoked.equals(revoked)) {
       return known;
     }
     Grants grants =
         AccessPolicy.of(view)
             .map(
                 policy ->
-                    policy.grants(connection.client(), connection.claimsOrNull(), any -> false))
+                    policy.grants(
+                        connection.client(), connection.claimsOrNull(), revoked::contains))
             .orElse(null);
     Verdict verdict =
         new Verdict(
             view.id(),
+            revoked,
             grants == null || grants.allows(Need.all(Need.READ)),
             grants == null || grants.allows(Need.all(Need.WRITE)));
     connection.attach(verdict);

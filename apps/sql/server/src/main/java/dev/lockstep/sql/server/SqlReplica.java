@@ -145,7 +145,7 @@ public final class SqlReplica implements AutoCloseable {
               : ServiceReplica.hosting(folder, this::hosted);
       inner.another(null).interceptor(builder.interceptor); // there is only one database
       replica = builder.first ? inner.firstStart().start() : inner.start();
-      rights.follow(replica::view);
+      rights.follow(replica);
       started.complete(replica);
     } finally {
       if (!started.isDone()) {

@@ -32,6 +32,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -300,7 +301,7 @@ public final class LocalSqlCluster implements AutoCloseable {
 
   /** Changes the access policy with the manager's key. */
   void changeAccess(UnaryOperator<Access> edit) throws InterruptedException, TimeoutException {
-    try (ServiceProxy proxy = ServiceProxy.builder(config, issue(List.of(Access.ADMIN))).build()) {
+    try (ServiceProxy proxy = proxy(Access.ADMIN)) {
       GroupManager manager = new GroupManager(config, proxy, List.of(keys.manager()));
       manager.refresh(MANAGER_SECONDS);
       manager.change(
@@ -308,18 +309,30 @@ public final class LocalSqlCluster implements AutoCloseable {
     }
   }
 
-  private synchronized ClientCredentials issue(List<String> roles) {
-    return keys.authority()
-        .issue(config.clusterDigest(), "client-" + clients.size(), ClientAuthority.LONG, roles);
+  /** A new client of the group itself, which the caller closes. */
+  ServiceProxy proxy(String role) {
+    return ServiceProxy.builder(config, issue(null, ClientAuthority.LONG, List.of(role))).build();
   }
 
-  private synchronized SqlClient newClient(SqlClientSettings clientSettings, List<String> roles) {
+  /** By the group's own authority, if the given one is null. */
+  synchronized ClientCredentials issue(
+      ClientAuthority authorityOrNull, Duration validity, List<String> roles) {
+    return (authorityOrNull == null ? keys.authority() : authorityOrNull)
+        .issue(config.clusterDigest(), "client-" + clients.size(), validity, roles);
+  }
+
+  private SqlClient newClient(SqlClientSettings clientSettings, List<String> roles) {
+    return newClient(clientSettings, issue(null, ClientAuthority.LONG, roles));
+  }
+
+  synchronized SqlClient newClient(
+      SqlClientSettings clientSettings, ClientCredentials credentials) {
     List<Endpoint> endpoints = new ArrayList<>();
     for (int id = 0; id < sessionPorts.length; id++) {
       endpoints.add(new Endpoint(id, "127.0.0.1", sessionPorts[id]));
     }
     SqlClient client =
-        SqlClient.of(config, issue(roles), ClientSettings.defaults(), endpoints, clientSettings);
+        SqlClient.of(config, credentials, ClientSettings.defaults(), endpoints, clientSettings);
     clients.add(client);
     return client;
   }

@@ -7,13 +7,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.lockstep.client.GroupGovernance;
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.crypto.ClientAuthority;
+import dev.lockstep.crypto.ClientCredentials;
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.view.Access;
 import dev.lockstep.protocol.view.AccessRule;
+import dev.lockstep.protocol.view.Organisation;
+import dev.lockstep.sql.client.SqlClient;
+import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.message.ExportRequest;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,6 +121,71 @@ class RightsTest {
                       AccessRule.of(AccessRule.role("writer"), "read"))));
       assertState("42501", onPostgres ? () -> run(writer, "UPDATE t SET v = 5") : writer::commit);
       assertThat(value(admin, CONTENT)).isEqualTo(before);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anAdminThatIsRevokedOrExpiredOrHasLeftMayDoNothing(boolean onPostgres) throws Exception {
+    try (LocalSqlCluster cluster = start(onPostgres);
+        ServiceProxy owner = cluster.proxy(Organisation.OWNER)) {
+      SqlSession admin = cluster.client().openSession();
+      run(admin, "CREATE TABLE t (id INT, v INT)");
+      run(admin, "CREATE SEQUENCE s");
+      run(admin, "INSERT INTO t VALUES (1, 1)");
+      List<String> all = List.of(Access.ADMIN);
+      ClientAuthority guests = ClientAuthority.generate("guests");
+      cluster.changeAccess(
+          access ->
+              access.with(
+                  new Organisation(
+                      "guests",
+                      List.of(ClientAuthority.inView(guests.certificate())),
+                      List.of(),
+                      all)));
+      ClientCredentials revoked = cluster.issue(null, ClientAuthority.LONG, all);
+      List<SqlClient> outsiders = new ArrayList<>();
+      for (ClientCredentials each :
+          List.of(revoked, cluster.issue(guests, ClientAuthority.LONG, all))) {
+        SqlClient client = cluster.newClient(SqlClientSettings.defaults(), each);
+        run(client.openSession(), "UPDATE t SET v = v + 1");
+        outsiders.add(client);
+      }
+      outsiders.add(
+          cluster.newClient(
+              SqlClientSettings.defaults(), cluster.issue(null, Duration.ofMinutes(-1), all)));
+      Object before = value(admin, CONTENT);
+
+      new GroupGovernance(owner).revoke(revoked.id(), Bytes.EMPTY);
+      cluster.changeAccess(access -> access.without("guests"));
+
+      ExecutorService threads = Executors.newCachedThreadPool();
+      List<Callable<String>> attempts = new ArrayList<>();
+      for (SqlClient client : outsiders) {
+        for (boolean autoCommit : new boolean[] {true, false}) {
+          for (Map.Entry<String, String> each : STATEMENTS) {
+            String name = outsiders.indexOf(client) + ", " + autoCommit + ": " + each.getKey();
+            attempts.add(() -> succeeds(client, autoCommit, each.getKey()) ? name : "");
+          }
+        }
+      }
+      for (Future<String> succeeded : threads.invokeAll(attempts)) {
+        assertThat(succeeded.get()).isEmpty();
+      }
+      threads.shutdown();
+      assertThat(value(admin, CONTENT)).isEqualTo(before);
+    }
+  }
+
+  /** An outsider gets no connection, so most of its statements end with their timeout. */
+  private static boolean succeeds(SqlClient client, boolean autoCommit, String sql) {
+    try (SqlSession session = client.openSession()) {
+      session.setTimeoutMillis(2_000);
+      session.setAutoCommit(autoCommit);
+      run(session, sql);
+      return true;
+    } catch (SQLException e) {
+      return false;
     }
   }
 }
