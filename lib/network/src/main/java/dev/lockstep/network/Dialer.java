@@ -80,6 +80,9 @@ final class Dialer {
   private Channel current;
   private volatile Greeting.Reason refusalOrNull;
 
+  /** Whether the last attempt ended as one does whose certificate the replica does not trust. */
+  private volatile boolean seemsUntrusted;
+
   /** The version of the next hello: the newest, except directly after that was refused. */
   private int offer;
 
@@ -127,14 +130,18 @@ final class Dialer {
   }
 
   /** Why the replica refused the last attempt that has ended, if it did. Any thread. */
-  Optional<Greeting.Reason> refusal() {
-    return Optional.ofNullable(refusalOrNull);
+  Optional<String> refusal() {
+    return seemsUntrusted
+        ? Optional.of(
+            "hangs up after TLS, as it does if our certificate is of no organisation in the group")
+        : Optional.ofNullable(refusalOrNull).map(Greeting.Reason::text);
   }
 
   private void complain(Event event, String what) {
     if (closed || setup.loop.isShuttingDown()) {
       return; // this end has hung up
     }
+    seemsUntrusted = false;
     if (event != Event.REFUSED_BY_OTHER) {
       refusalOrNull = null;
     }
@@ -365,6 +372,7 @@ final class Dialer {
                 + certified);
       } else {
         dialled = true;
+        seemsUntrusted = false;
         refusalOrNull = null;
         channel.attr(Link.VERSION).set(version);
         dialledAt = System.nanoTime();
@@ -390,6 +398,7 @@ final class Dialer {
             Event.HANDSHAKE_FAILED,
             "hung up instead of answering our hello, as it does when it stops."
                 + " If this goes on, check that it trusts our certificate");
+        seemsUntrusted = ssl != null;
       }
       if (offer < version) {
         resolve();

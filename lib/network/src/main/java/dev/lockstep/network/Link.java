@@ -1,7 +1,6 @@
 package dev.lockstep.network;
 
 import dev.lockstep.network.NetworkCounters.Event;
-import dev.lockstep.network.wire.Greeting;
 import dev.lockstep.network.wire.WireVersions;
 import io.netty.util.AttributeKey;
 import java.util.Optional;
@@ -55,7 +54,7 @@ final class Link {
   }
 
   /** See {@link Dialer#refusal}. */
-  Optional<Greeting.Reason> refusal() {
+  Optional<String> refusal() {
     return Optional.ofNullable(dialerOrNull).flatMap(Dialer::refusal);
   }
 

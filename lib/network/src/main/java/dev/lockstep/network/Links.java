@@ -1,15 +1,14 @@
 package dev.lockstep.network;
 
 import dev.lockstep.network.NetworkCounters.Event;
-import dev.lockstep.network.wire.Greeting;
 import dev.lockstep.network.wire.WireVersions;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
@@ -72,7 +71,7 @@ final class Links {
 
   /** See {@link ReplicaLinks#refusals}. */
   List<String> refusals() {
-    Map<Greeting.Reason, SortedSet<Integer>> refusers = new EnumMap<>(Greeting.Reason.class);
+    Map<String, SortedSet<Integer>> refusers = new TreeMap<>();
     links.forEach(
         (id, link) ->
             link.refusal()
@@ -83,7 +82,7 @@ final class Links {
             clauses.add(
                 (ids.size() == 1 ? "replica " + ids.first() : "each of replicas " + ids)
                     + " "
-                    + why.text()));
+                    + why));
     return clauses;
   }
 

@@ -3,6 +3,7 @@ package dev.lockstep.testkit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.lockstep.api.BatchExecutable;
 import dev.lockstep.api.CallEnvelope;
@@ -17,6 +18,7 @@ import dev.lockstep.api.Service;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.client.GroupGovernance;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.crypto.ClientAuthority;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.view.AccessRule;
@@ -321,5 +323,20 @@ class AccessPolicyTest {
         .isEqualTo("0 " + reader);
     assertThatThrownBy(() -> contexts.invoker(service, reader).invokeOrdered(ANY))
         .isInstanceOf(ForbiddenException.class);
+  }
+
+  @Test
+  void aClientOfNoOrganisationLearnsWhyItGetsNoAnswer() {
+    try (LocalCluster<Tally> cluster = LocalCluster.builder(1, 0, Tally::new).start()) {
+      ServiceProxy foreign =
+          cluster.enrol(ClientAuthority.generate("foreign"), "eve", ClientAuthority.LONG, "admin");
+
+      Await.until(
+          "the reason",
+          () ->
+              catchThrowable(() -> foreign.withTimeout(Duration.ofMillis(500)).invokeUnordered(ANY))
+                  .getMessage()
+                  .contains("of no organisation"));
+    }
   }
 }
