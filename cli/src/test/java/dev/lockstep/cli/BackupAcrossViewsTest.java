@@ -149,9 +149,14 @@ class BackupAcrossViewsTest {
     start("", 10_000);
     put("kept", 2);
     backup(0, "b");
+    ok("grant @g role:reader none");
+    byte[] earlier = Files.readAllBytes(folder.resolve("g/views"));
+    ok("grant @g role:writer none");
     stopAndMoveData(0, 3);
     moveAway("g/replica-1", "g/replica-2");
     Files.createDirectory(folder.resolve("other"));
+    Files.copy(folder.resolve("g/views"), folder.resolve("other/views"));
+    Files.write(folder.resolve("g/views"), earlier);
     Files.move(folder.resolve("g/replica-3"), folder.resolve("other/replica-3"));
 
     assertThat(refused("restore @b @g --replace 7" + FORGET)).contains("no replica 7");
@@ -162,6 +167,8 @@ class BackupAcrossViewsTest {
         .contains("replicas [0, 3, 4, 5]", "Replica 4 is new", "Replicas [3] are elsewhere");
     Files.copy(folder.resolve("g/cluster.yaml"), folder.resolve("other/cluster.yaml"));
     assertThat(refused("restore @b @other --replace 0" + join)).contains("leave out the options");
+    assertThat(refused("restore @b @other" + join)).contains("would undo the access policy");
+    Files.write(folder.resolve("other/views"), earlier);
     assertThat(ok("restore @b @other" + join)).contains("joined the restore");
     assertThat(generation("other")).isEqualTo(generation("g"));
     ok("up @g" + UP);

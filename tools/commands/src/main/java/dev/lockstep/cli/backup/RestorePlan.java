@@ -17,6 +17,7 @@ import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.ledger.ProvenViews;
+import dev.lockstep.protocol.view.Access;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
@@ -267,7 +268,7 @@ final class RestorePlan {
     // The backup may know later views than this folder.
     boolean isContinued =
         seen.size() == 1 || known.chain().stream().anyMatch(each -> each.view().equals(newest));
-    if (!isContinued && newest.hasAccessPolicy() && !newest.access().equals(next.access())) {
+    if (!isContinued && newest.access().filter(own -> !isKept(own, next)).isPresent()) {
       throw new IOException(
           "the restore would undo the access policy that %s records. Use the cluster.yaml that belongs to that file, or move it away"
               .formatted(target.path().resolve("views")));
@@ -277,6 +278,17 @@ final class RestorePlan {
           "the restore would undo revocations, rules or managers that %s records. Begin it again with these options, or move that file away: %s"
               .formatted(target.path().resolve("views"), String.join(" ", remedies)));
     }
+  }
+
+  /** Successors change the organisations' replicas. A dropped authority counts as a revocation. */
+  private static boolean isKept(Access own, ViewChange next) {
+    Access other = next.access().orElse(Access.OPEN);
+    return own.rules().equals(other.rules())
+        && own.organisations().stream()
+            .allMatch(
+                each ->
+                    other.organisation(each.name()).stream()
+                        .allMatch(same -> same.roles().equals(each.roles())));
   }
 
   private Domains.Restored last() {
