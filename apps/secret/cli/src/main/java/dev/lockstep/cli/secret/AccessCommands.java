@@ -49,7 +49,7 @@ final class AccessCommands {
 
   @Command(
       name = "list",
-      description = "List all secrets with their owners and readers. Every client may.")
+      description = "List all secrets with their owners and readers. Needs the right list.")
   static final class ListAll extends StoreCommand {
     @Option(names = "--json", description = JSON)
     private boolean json;
@@ -75,7 +75,7 @@ final class AccessCommands {
 
   @Command(
       name = "history",
-      description = "Show who wrote, read, granted and revoked a secret. Every client may.")
+      description = "Show who wrote, read, granted and revoked a secret. Needs any right on its name.")
   static final class History extends StoreCommand.Named {
     @Option(names = "--json", description = JSON)
     private boolean json;

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What every client may know of a secret.
+ * What a client with the right to list may know of a secret.
  *
  * @param version rises with each write, also across a deletion
  * @param threshold how many shares give the value; 0 if the secret is deleted
