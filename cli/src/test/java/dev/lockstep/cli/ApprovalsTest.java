@@ -255,6 +255,10 @@ class ApprovalsTest {
     assertThat(group.refused("init @g --managers members")).contains("--join");
     String first = keygen(0);
     Path second = Path.of(keygen(1));
+    String whole = Files.readString(second);
+    Files.writeString(second, whole.replaceAll(" +organisation:.*\n", ""));
+    assertThat(group.refused("init @g --join " + second)).contains("organisation is missing");
+    Files.writeString(second, whole);
     Files.writeString(second, Files.readString(second).replaceAll(" +manager-key.*\n", ""));
     assertThat(group.refused("init @g --managers members --join " + first + "," + second))
         .contains("replica 1", "manager-key");

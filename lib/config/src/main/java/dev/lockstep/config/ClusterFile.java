@@ -145,7 +145,7 @@ final class ClusterFile {
     for (Section replica : top.sections("replicas")) {
       boolean hasKey = replica.has(Owner.MANAGER_KEY);
       Bytes key = hasKey ? replica.parsed(Owner.MANAGER_KEY, ClusterFile::publicKey).raw() : null;
-      boolean isNamed = replica.has(Owner.ORGANISATION);
+      boolean isNamed = replica.has(Owner.ORGANISATION) || replica.has(Owner.AUTHORITY);
       String name = isNamed ? replica.text(Owner.ORGANISATION) : null;
       X509Certificate authority =
           isNamed ? replica.parsed(Owner.AUTHORITY, Pem::certificate) : null;
