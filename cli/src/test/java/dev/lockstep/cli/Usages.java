@@ -191,6 +191,12 @@ final class Usages {
     }
 
     @Override
+    void outlive(int owner) {
+      super.outlive(owner);
+      group.ok("client-cert @g shards --renew --organisation owner-" + owner);
+    }
+
+    @Override
     void write(String client, int number) throws IOException {
       Files.writeString(
           Files.createDirectories(group.path("store")).resolve("shards.yaml"),
