@@ -3,6 +3,7 @@ package dev.lockstep.cli.ledger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.api.InvocationException;
+import dev.lockstep.apps.ledger.Ledger;
 import dev.lockstep.apps.ledger.LedgerClient;
 import dev.lockstep.apps.ledger.Receipt;
 import dev.lockstep.apps.ledger.notary.NotaryClient;
@@ -108,6 +109,7 @@ class LedgerCrashTest {
 
       // Both clients have demanded that each checkpoint extends their previous one.
       Trust trust = Trust.of(ClusterDirectory.open(cluster).cluster(), List.of());
+      group.run("grant", "role:writer", Ledger.AUDIT);
       LedgerClient last = new LedgerClient(group.clients("last", 1).get(0));
       for (Receipt receipt : receipts) {
         assertThat(last.entry(receipt.index()))
