@@ -16,7 +16,9 @@ import dev.lockstep.protocol.view.Access;
 import dev.lockstep.services.kv.KeyValueStore;
 import dev.lockstep.testsupport.Await;
 import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +26,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.assertj.core.api.SoftAssertions;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ManyClientsTest {
   private static final int CLIENTS = Integer.getInteger("crowd.clients", 4_000);
   private static final int REPLICAS = 4;
+  private static final int CALLS_PER_TURN = 400;
   private static final Duration RECOVERY = Duration.ofSeconds(30);
   private static final String EVENTS = "lockstep_protocol_events_total{event=";
 
@@ -68,8 +70,8 @@ class ManyClientsTest {
       after("a restart", group, 0, () -> restart(group, follower(group)));
       after("a partition", group, 0, this::partition);
       after("a pause", group, 0, () -> pause(group.process(follower(group))));
-      after("a burst", group, 0, () -> report("the burst", callAll(99_000, Duration.ofMinutes(2))));
       after("a roll", group, 1, () -> System.out.print(group.run("roll")));
+      after("a burst", group, 0, () -> burst(group));
     } finally {
       loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).await();
     }
@@ -147,12 +149,25 @@ class ManyClientsTest {
   private Duration callAll(int bytes, Duration patience) throws Exception {
     byte[] value = new byte[bytes];
     long began = System.nanoTime();
-    CompletableFuture.allOf(
-            IntStream.range(0, CLIENTS)
-                .mapToObj(i -> put(clients.get(i).withTimeout(patience), i, value))
-                .toArray(CompletableFuture<?>[]::new))
-        .get(patience.toSeconds(), TimeUnit.SECONDS);
+    CompletableFuture<?>[] calls = new CompletableFuture<?>[CLIENTS];
+    for (int i = 0; i < CLIENTS; i++) {
+      calls[i] = put(clients.get(i).withTimeout(patience), i, value);
+      if (i % CALLS_PER_TURN == 0) {
+        awaitTurn();
+      }
+    }
+    CompletableFuture.allOf(calls).get(patience.toSeconds(), TimeUnit.SECONDS);
     return Duration.ofNanos(System.nanoTime() - began);
+  }
+
+  /**
+   * Real clients have threads of their own. Here, thousands of calls at once would keep the shared
+   * ones from their sockets for seconds, which is a partition.
+   */
+  private void awaitTurn() throws InterruptedException {
+    for (EventExecutor loop : loops) {
+      loop.schedule(() -> {}, 0, TimeUnit.NANOSECONDS).await();
+    }
   }
 
   private static CompletableFuture<Long> put(Invoker client, int number, byte[] value) {
@@ -164,6 +179,29 @@ class ManyClientsTest {
                         && known.outcome() == InvocationException.Outcome.BUSY
                     ? put(client, number, value)
                     : CompletableFuture.failedFuture(failure));
+  }
+
+  private void burst(RunningGroup group) throws Exception {
+    for (int id = 0; id < REPLICAS; id++) {
+      yieldToTheClients(group.process(id));
+    }
+    report("the burst", callAll(99_000, Duration.ofMinutes(2)));
+    verdict
+        .assertThat(group.metric(0, "lockstep_limit_reached{limit=\"backlog\""))
+        .as("the burst has overloaded the group")
+        .isOne();
+  }
+
+  /**
+   * Real clients have processors of their own, so it is the replicas that must go short. Linux may
+   * share the processors among sessions first, and each replica has its own.
+   */
+  private static void yieldToTheClients(ProcessHandle replica) throws Exception {
+    Path folder = Path.of("/proc/" + replica.pid());
+    if (Files.exists(folder.resolve("autogroup"))) {
+      Files.writeString(folder.resolve("autogroup"), "10");
+    }
+    shell("renice -n 10 -g " + replica.pid());
   }
 
   private static void restart(RunningGroup group, int id) throws Exception {
@@ -189,7 +227,10 @@ class ManyClientsTest {
   }
 
   private static void signal(String name, ProcessHandle process) throws Exception {
-    String command = "kill -" + name + " " + process.pid();
+    shell("kill -" + name + " " + process.pid());
+  }
+
+  private static void shell(String command) throws Exception {
     assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor()).isZero();
   }
 }
