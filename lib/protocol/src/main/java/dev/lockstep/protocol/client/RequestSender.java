@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Signs requests, sends them to the members of the view, and sends them again, with back-off and
@@ -29,6 +30,9 @@ final class RequestSender {
 
   /** A request waits one more interval for each so many bytes, before it is sent again. */
   private static final int BYTES_PER_INTERVAL = 8 << 10;
+
+  /** A long request that no member has answered waits so many intervals (RULES 65, F121). */
+  private static final int UNREAD_INTERVALS = 4;
 
   private final ClientConfig config;
   private final ProgressRule progress;
@@ -311,7 +315,7 @@ final class RequestSender {
     if (widen(pending)) {
       return false;
     }
-    long lostAt = lostAt(pending);
+    long lostAt = mayBeUnread(pending) ? after(pending.intervalMicros) : lostAt(pending);
     if (now < lostAt) {
       pending.sendAt = lostAt;
       schedule(pending);
@@ -348,6 +352,15 @@ final class RequestSender {
       lease.onWon(member, now);
     }
     readTimes.onAnswered(now - read.launchedAt);
+  }
+
+  private boolean mayBeUnread(Pending pending) {
+    return pending.kind == Request.Kind.ORDERED
+        && pending.request.operation().length() >= BYTES_PER_INTERVAL
+        && (now - pending.launchedAt) / UNREAD_INTERVALS < pending.intervalMicros
+        && !pending.repeated
+        && !pending.delayed
+        && IntStream.range(0, view.size()).noneMatch(pending.ballot::has);
   }
 
   /**

@@ -103,18 +103,47 @@ class ConsiderateClientTest {
     assertThat(pauses).hasSize(10).allMatch(pause -> pause >= 150_000 && pause <= 400_000);
   }
 
+  private static ClientHarness afterALongRequest() {
+    Limits limits = Limits.defaults(View.RequestAuthentication.VOUCHED);
+    ClientHarness large =
+        ClientHarness.open(View.genesis(View.Mode.BYZANTINE, 1, List.of(1, 1, 1, 1), 1, limits));
+    large.client.invoke(ClientHarness.HANDLE, 1, new Bytes(new byte[10_000]));
+    return large;
+  }
+
   @Test
   void aLongRequestIsRepeatedLater() {
-    ClientHarness large =
-        ClientHarness.open(
-            View.genesis(
-                View.Mode.BYZANTINE,
-                1,
-                List.of(1, 1, 1, 1),
-                1,
-                Limits.defaults(View.RequestAuthentication.VOUCHED)));
-    large.client.invoke(ClientHarness.HANDLE, 1, new Bytes(new byte[20_000]));
+    assertThat(afterALongRequest().client.nextDeadline())
+        .isEqualTo(2 * ClientHarness.TIMING.retransmitMicros());
+  }
 
-    assertThat(large.client.nextDeadline()).isEqualTo(3 * ClientHarness.TIMING.retransmitMicros());
+  /** F121. */
+  @Test
+  void aLongRequestThatNobodyHasAnsweredWaitsFourIntervals() {
+    ClientHarness large = afterALongRequest();
+    long interval = large.client.nextDeadline() / 1000;
+    large.sent.clear();
+
+    for (int i = 1; i < 4; i++) {
+      large.at(i * interval);
+    }
+    assertThat(large.sent).isEmpty();
+
+    large.at(4 * interval);
+    assertThat(large.sent).hasSize(4);
+  }
+
+  @Test
+  void aLongRequestThatWasRefusedIsRepeatedSooner() {
+    ClientHarness large = afterALongRequest();
+    long interval = large.client.nextDeadline() / 1000;
+    Request request = large.request();
+    large.sent.clear();
+
+    Digest busy = ResultDigest.of(Outcome.BUSY, Bytes.EMPTY);
+    large.client.onReply(0, ClientHarness.reply(request, 0, Outcome.BUSY, busy, NoRoom.REASON));
+    large.at(2 * interval);
+
+    assertThat(large.sent).hasSize(4);
   }
 }
