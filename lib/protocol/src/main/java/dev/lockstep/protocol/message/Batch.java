@@ -4,6 +4,8 @@ import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.protocol.view.GroupRule;
+import dev.lockstep.protocol.view.View;
 import java.util.List;
 
 /**
@@ -27,7 +29,14 @@ public final class Batch {
       long timestampMicros,
       Digest nonceSeed,
       long proposedInRegency,
-      Digest ancestor) {}
+      Digest ancestor) {
+    /** The seed that services see in this view. A NOOP has none, but its timers need one. */
+    public Digest seedIn(View ordering) {
+      return nonceSeed.equals(Digest.ZERO) && GroupRule.SEEDED_NOOPS.holdsIn(ordering)
+          ? new Encoder(64).label("LOCKSTEP-NOOP-SEED").digest(ancestor).hash()
+          : nonceSeed;
+    }
+  }
 
   private final Header header;
   private final List<Reference> references;

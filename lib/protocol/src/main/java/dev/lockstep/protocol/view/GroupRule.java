@@ -35,6 +35,8 @@ public enum GroupRule {
   SHARED_SESSION_LIMITS(5),
   /** A NOOP's time is no reading of a clock. */
   TIMELESS_NOOPS(5),
+  /** A NOOP's seed follows from an earlier batch, so that no client can compute it. */
+  SEEDED_NOOPS(5),
   /** The result of an ordered read is not replicated state. */
   LOCAL_READ_RESULTS(5),
   /** A switch of the service names the version of the code that migrates. */

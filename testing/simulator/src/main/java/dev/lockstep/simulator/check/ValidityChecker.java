@@ -285,7 +285,7 @@ public final class ValidityChecker implements Observer {
   private static void compareDelivery(Delivery delivery, Batch batch, long before) {
     boolean same =
         hasItsTime(delivery.timestampMicros(), batch.header().timestampMicros(), before)
-            && delivery.nonceSeed().equals(batch.header().nonceSeed())
+            && delivery.nonceSeed().equals(batch.header().seedIn(delivery.view()))
             && delivery.regency() == batch.header().proposedInRegency();
     int last = -1;
     for (Command command : delivery.commands()) {

@@ -242,7 +242,7 @@ public final class RunAhead implements Execution {
     return new Delivery(
         batch.instance(),
         time.timeMicros(),
-        batch.header().nonceSeed(),
+        batch.header().seedIn(view()),
         proposedIn,
         view().leader(proposedIn),
         commands,
