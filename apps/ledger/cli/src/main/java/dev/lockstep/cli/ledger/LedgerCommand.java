@@ -104,6 +104,12 @@ final class LedgerCommand implements Runnable {
               paramLabel = "FILE",
               description = "Where to write it (default: INDEX.tlog-proof).")
           @Nullable Path file,
+      @Option(
+              names = "--renew",
+              paramLabel = "RECEIPT",
+              description =
+                  "An earlier receipt for another client's entry, whose opening the new one keeps.")
+          @Nullable Path earlier,
       @Option(names = "--force", description = FORCE) boolean force,
       @Mixin ReportOption report)
       throws IOException {
@@ -111,7 +117,12 @@ final class LedgerCommand implements Runnable {
     Path target = file == null ? Path.of(index + SUFFIX) : file;
     try (PendingFile out = new PendingFile(target, force);
         ServiceProxy proxy = group.connect(client)) {
-      return write(new LedgerClient(proxy).receipt(index), out, target, report);
+      Receipt receipt = new LedgerClient(proxy).receipt(index);
+      return write(
+          earlier == null ? receipt : receipt.renewing(TrustOptions.receipt(earlier)),
+          out,
+          target,
+          report);
     } catch (IndexOutOfBoundsException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -150,7 +161,12 @@ final class LedgerCommand implements Runnable {
     out.writer().write(receipt.toString());
     out.commit();
     report.say("The receipt is in %s.", target);
-    return report.result("index", receipt.index(), "receipt", target.toString());
+    if (receipt.isBlinded()) {
+      report.say(
+          "It is blinded, because this client is neither the entry's caller nor an auditor.");
+    }
+    return report.result(
+        "index", receipt.index(), "blinded", receipt.isBlinded(), "receipt", target.toString());
   }
 
   @Command(

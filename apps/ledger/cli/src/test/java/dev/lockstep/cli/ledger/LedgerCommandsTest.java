@@ -58,9 +58,16 @@ class LedgerCommandsTest {
     String byBob = "ledger mirror @g/client-bob @bobs --commands";
     assertThat(group.refused(byBob)).contains("ledger auditors");
     group.ok("ledger mirror @g/client-bob @public");
-    group.ok("ledger receipt @g/client-bob " + index + " --out @blinded");
-    assertThat(group.ok("ledger verify --trust @trust @blinded")).contains("blinded").doesNotContain("SHA-256");
-    assertThat(group.refused("ledger verify --trust @trust @blinded --file @deed")).contains("its caller or an auditor");
+    String forBob = "ledger receipt @g/client-bob " + index;
+    assertThat(group.ok(forBob + " --out @blinded")).contains("It is blinded");
+    assertThat(group.refused(forBob + " --out @renewed --renew @call")).contains("not for entry");
+    group.ok(forBob + " --out @renewed --renew @deed.tlog-proof");
+    group.ok("ledger verify --trust @trust @renewed --file @deed");
+    assertThat(group.ok("ledger verify --trust @trust @blinded"))
+        .contains("blinded")
+        .doesNotContain("SHA-256");
+    assertThat(group.refused("ledger verify --trust @trust @blinded --file @deed"))
+        .contains("its caller or an auditor");
     group.ok("ledger auditors @g --add bob");
     assertThat(group.json("ledger auditors @g").get("auditors")).hasSize(1);
     group.ok(byBob);

@@ -273,12 +273,13 @@ final class Journal implements AutoCloseable {
           ByteBuffer all = ByteBuffer.allocate(entries.size() * Opening.BYTES);
           for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
-            byte[] header =
-                entry.isBlinded() && clients.test(entry.context().client())
-                    ? commands(entry.commandOffset(), Opening.BYTES)
-                    : null;
-            if (header != null) {
-              all.put(i * Opening.BYTES, Opening.ofHeader(entry, header, 0).encode());
+            if (entry.isBlinded() && clients.test(entry.context().client())) {
+              // A gap must not look like a refusal, so its header becomes one that does not fit.
+              byte[] header = commands(entry.commandOffset(), Opening.BYTES);
+              all.put(
+                  i * Opening.BYTES,
+                  Opening.ofHeader(entry, header == null ? new byte[Opening.BYTES] : header, 0)
+                      .encode());
             }
           }
           return all.array();

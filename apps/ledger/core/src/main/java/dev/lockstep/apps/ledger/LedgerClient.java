@@ -47,6 +47,7 @@ public final class LedgerClient implements Invoker {
 
   private final ServiceProxy proxy;
   private final Invoker calls;
+  private final @Nullable String ownUser;
   private final AnsweringMembers members;
   private final Sources replicas;
 
@@ -82,11 +83,16 @@ public final class LedgerClient implements Invoker {
    * idempotency key.
    */
   public LedgerClient(ServiceProxy proxy, Invoker calls) {
+    this(proxy, calls, null);
+  }
+
+  private LedgerClient(ServiceProxy proxy, Invoker calls, @Nullable String user) {
+    ownUser = user;
     this.calls = calls;
     this.proxy = proxy;
     members = new AnsweringMembers(proxy::askOne, System::nanoTime);
     replicas = new Sources(this::stores, FETCH_PATIENCE);
-    openings = new Openings(proxy::id, replicas, this::stores);
+    openings = new Openings(proxy::view, proxy::askOne, FETCH_PATIENCE);
   }
 
   /** Proving a long chain of views is slow, so this is done once for each view. */
@@ -163,11 +169,11 @@ public final class LedgerClient implements Invoker {
    *
    * @throws IndexOutOfBoundsException if there is no such entry
    * @throws InvocationException if too few replicas sign in time
-   * @throws java.io.UncheckedIOException if no replica has the tiles
+   * @throws java.io.UncheckedIOException if no replica has the tiles or the opening
    * @throws ForkException from then on, if the group contradicts its last checkpoint
    */
   public Receipt receipt(long index) {
-    return receipt(index, null);
+    return receipt(index, ownUser);
   }
 
   /** The same for one of this client's users, for whom it opens only that user's calls. */
@@ -193,7 +199,7 @@ public final class LedgerClient implements Invoker {
 
   /** The entry that a {@link #receipt} proves; it fails in the same ways. */
   public Entry entry(long index) {
-    return entry(index, null);
+    return entry(index, ownUser);
   }
 
   /** The same for one of this client's users. */
@@ -347,11 +353,11 @@ public final class LedgerClient implements Invoker {
 
   @Override
   public LedgerClient onBehalfOf(String user) {
-    return new LedgerClient(proxy, calls.onBehalfOf(user));
+    return new LedgerClient(proxy, calls.onBehalfOf(user), user);
   }
 
   @Override
   public LedgerClient withIdempotencyKey(String key) {
-    return new LedgerClient(proxy, calls.withIdempotencyKey(key));
+    return new LedgerClient(proxy, calls.withIdempotencyKey(key), ownUser);
   }
 }

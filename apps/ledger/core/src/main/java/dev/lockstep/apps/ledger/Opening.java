@@ -15,7 +15,8 @@ import org.jspecify.annotations.NullMarked;
  * the command and the result.
  *
  * <p>The archive has a header before each such command. It is the opening with the batch's seed in
- * place of the salt. The salt is a hash of that seed, so it tells nothing about other entries.
+ * place of the salt, and the user's digest unsalted. The salt is a hash of that seed, so it tells
+ * nothing about other entries.
  */
 @NullMarked
 final class Opening {
@@ -60,6 +61,8 @@ final class Opening {
             .array();
     Opening opening = new Opening(archived, offset);
     System.arraycopy(Merkle.sha256(place), 0, opening.bytes, 0, SALT_BYTES);
+    byte[] user = opening.saltedUser(Arrays.copyOfRange(opening.bytes, SALT_BYTES, HASHES_AT));
+    System.arraycopy(user, 0, opening.bytes, SALT_BYTES, USER_BYTES);
     return opening;
   }
 
@@ -119,7 +122,13 @@ final class Opening {
 
   /** Whether the call was made on behalf of this user. */
   boolean isOf(String user) {
-    return Arrays.equals(bytes, SALT_BYTES, HASHES_AT, digestOf(user), 0, USER_BYTES);
+    return Arrays.equals(bytes, SALT_BYTES, HASHES_AT, saltedUser(digestOf(user)), 0, USER_BYTES);
+  }
+
+  /** So that the receipts of one user cannot be linked. */
+  private byte[] saltedUser(byte[] digest) {
+    return Merkle.sha256(
+        ByteBuffer.allocate(HASHES_AT).put(bytes, 0, SALT_BYTES).put(digest).array());
   }
 
   byte[] encode() {

@@ -1,62 +1,124 @@
 package dev.lockstep.apps.ledger;
 
+import dev.lockstep.protocol.view.View;
+import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
-import java.util.UUID;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Gets a client the openings that it may have, a tile at a time. Not thread-safe. */
+/**
+ * Gets a client the openings that it may have, a tile at a time. It asks all members at once, and
+ * believes a refusal only from f+1. Not thread-safe.
+ */
 @NullMarked
 final class Openings {
-  /** For so long after a refusal, the replicas are not asked for other clients' entries. */
+  /** For so long a refusal holds without a new question. */
   private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final Supplier<UUID> client;
-  private final Sources patient;
-  private final Sources once;
-  private byte[] lastAnswer = {};
-  private long refusedAt = System.nanoTime() - REFUSAL_NANOS;
+  private static final long PAUSE_MILLIS = 100;
+  private static final byte[] WITHHELD = new byte[Opening.BYTES];
 
-  Openings(Supplier<UUID> client, Sources patient, Supplier<List<Store>> stores) {
-    this.client = client;
-    this.patient = patient;
-    once = new Sources(stores, Duration.ZERO);
+  private final Supplier<View> view;
+  private final BiFunction<Integer, byte[], CompletableFuture<byte[]>> asking;
+  private final Duration patience;
+
+  /** What each member has last said about {@link #tile}. */
+  private Map<Integer, byte[]> answers = Map.of();
+
+  private long tile = -1;
+  private long askedAt;
+
+  Openings(
+      Supplier<View> view,
+      BiFunction<Integer, byte[], CompletableFuture<byte[]>> asking,
+      Duration patience) {
+    this.view = view;
+    this.asking = asking;
+    this.patience = patience;
   }
 
   /**
-   * Null for an entry that is not blinded, and for another client's that no replica opens.
+   * Null for an entry that is not blinded, and for one that the group does not open to this client.
    *
-   * @throws UncheckedIOException if no replica opens one of this client
+   * @throws UncheckedIOException if the members neither open it nor refuse in time
    */
   @Nullable Opening of(long index, Entry entry) {
-    if (entry.isBlinded() && find(lastAnswer, index, entry) == null) {
-      if (entry.context().client().equals(client.get())) {
-        fetch(patient, index, entry);
-      } else if (System.nanoTime() - refusedAt >= REFUSAL_NANOS) {
-        try {
-          fetch(once, index, entry);
-        } catch (UncheckedIOException notGiven) {
-          refusedAt = System.nanoTime();
-        }
-      }
-    }
-    return find(lastAnswer, index, entry);
-  }
-
-  private void fetch(Sources from, long index, Entry entry) {
-    lastAnswer = from.openings(index / Tile.WIDTH, answer -> find(answer, index, entry) != null);
-  }
-
-  private static @Nullable Opening find(byte[] answer, long index, Entry entry) {
-    int offset = (int) (index % Tile.WIDTH) * Opening.BYTES;
-    if (answer.length < offset + Opening.BYTES) {
+    if (!entry.isBlinded()) {
       return null;
     }
-    Opening opening = new Opening(answer, offset);
-    return opening.fits(entry) ? opening : null;
+    boolean isKnown =
+        tile == index / Tile.WIDTH
+            && (fitting(index, entry) != null
+                || (isRefused(index) && System.nanoTime() - askedAt < REFUSAL_NANOS));
+    if (!isKnown) {
+      ask(index, entry);
+    }
+    return fitting(index, entry);
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // a failed question is asked again
+  private void ask(long index, Entry entry) {
+    tile = index / Tile.WIDTH;
+    askedAt = System.nanoTime();
+    Map<Integer, byte[]> arriving = new ConcurrentHashMap<>();
+    answers = arriving;
+    Semaphore arrivals = new Semaphore(0);
+    Map<Integer, CompletableFuture<byte[]>> questions = new HashMap<>();
+    try {
+      for (boolean asks = true; fitting(index, entry) == null && !isRefused(index); ) {
+        if (System.nanoTime() - askedAt > patience.toNanos()) {
+          throw new UncheckedIOException(new IOException("no replica opens entry " + index));
+        }
+        for (View.Member member : asks ? view.get().members() : List.<View.Member>of()) {
+          int id = member.replica();
+          CompletableFuture<byte[]> last = questions.get(id);
+          if (last == null || last.isDone()) {
+            CompletableFuture<byte[]> next = asking.apply(id, Operation.OPENINGS.withNumbers(tile));
+            questions.put(id, next);
+            next.thenAccept(answer -> arriving.put(id, answer)).thenRun(arrivals::release);
+          }
+        }
+        asks = !arrivals.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new UncheckedIOException(new InterruptedIOException("interrupted"));
+    } finally {
+      questions.values().forEach(question -> question.cancel(false));
+    }
+  }
+
+  /** What the members have said in the place of this entry. */
+  private List<byte[]> said(long index) {
+    int from = (int) (index % Tile.WIDTH) * Opening.BYTES;
+    return answers.values().stream()
+        .filter(answer -> answer.length >= from + Opening.BYTES)
+        .map(answer -> Arrays.copyOfRange(answer, from, from + Opening.BYTES))
+        .toList();
+  }
+
+  private boolean isRefused(long index) {
+    return said(index).stream().filter(each -> Arrays.equals(each, WITHHELD)).count()
+        > view.get().faults();
+  }
+
+  private @Nullable Opening fitting(long index, Entry entry) {
+    return said(index).stream()
+        .map(each -> new Opening(each, 0))
+        .filter(each -> each.fits(entry))
+        .findAny()
+        .orElse(null);
   }
 }

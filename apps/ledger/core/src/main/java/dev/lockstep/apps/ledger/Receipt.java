@@ -74,6 +74,25 @@ public final class Receipt {
     return index;
   }
 
+  /** Whether it lacks the opening of its entry, and so proves no command and no result. */
+  public boolean isBlinded() {
+    return opening == null && Entry.decode(entry).isBlinded();
+  }
+
+  /**
+   * This receipt with the opening of an earlier one, for a holder that is neither its caller nor an
+   * auditor.
+   *
+   * @throws VerificationException if the other is a receipt for another entry
+   */
+  public Receipt renewing(Receipt earlier) {
+    if (!Arrays.equals(entry, earlier.entry)) {
+      throw new VerificationException(
+          "the earlier receipt is not for entry " + index + " of this ledger");
+    }
+    return opening != null ? this : new Receipt(index, entry, earlier.opening, path, checkpoint);
+  }
+
   /**
    * Checks the group's signatures and the path. Compare the entry with your command and result. It
    * stays {@linkplain Entry#isBlinded blinded} in a receipt that neither its caller nor an auditor

@@ -41,11 +41,6 @@ record RemoteStore(int replica, BiFunction<Integer, byte[], CompletableFuture<by
     return all.array();
   }
 
-  @Override
-  public byte[] openings(long tile) throws IOException {
-    return ask(Operation.OPENINGS.withNumbers(tile));
-  }
-
   private byte[] ask(byte[] query) throws IOException {
     CompletableFuture<byte[]> answer = asking.apply(replica, query);
     try {

@@ -10,11 +10,9 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -115,13 +113,6 @@ final class Sources implements Tree.Loader {
               bytes.length == length && run.stream().allMatch(e -> isIn(e, bytes, start));
           return right ? bytes : null;
         });
-  }
-
-  /** The openings of a tile's entries, from a store that has a wanted one. */
-  byte[] openings(long tile, Predicate<byte[]> hasWanted) {
-    return first(
-        () -> "the openings of tile " + tile,
-        store -> Optional.of(store.openings(tile)).filter(hasWanted).orElse(null));
   }
 
   private static boolean isIn(Entry entry, byte[] bytes, long start) {

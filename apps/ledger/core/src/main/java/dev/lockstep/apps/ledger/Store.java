@@ -14,9 +14,4 @@ interface Store {
 
   /** A range of the concatenated commands. */
   byte[] commands(long offset, int length) throws IOException;
-
-  /** The answer to {@link Operation#OPENINGS}. */
-  default byte[] openings(long tile) throws IOException {
-    throw new IOException("only replicas give openings");
-  }
 }

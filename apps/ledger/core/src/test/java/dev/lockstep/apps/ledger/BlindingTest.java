@@ -9,6 +9,8 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.config.Trust;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.Access;
+import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.testkit.LocalCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -115,7 +117,7 @@ class BlindingTest {
 
     assertThat(auditor.entry(own, "ann").isBlinded()).isFalse();
     assertThat(auditor.entry(own, "bob").isBlinded()).isTrue();
-    assertThat(auditor.receipt(own, "bob").verify(trust).isBlinded()).isTrue();
+    assertThat(auditor.onBehalfOf("bob").receipt(own).verify(trust).isBlinded()).isTrue();
     assertThat(auditor.entry(namesakes, "ann").isBlinded()).isTrue();
   }
 
@@ -141,24 +143,38 @@ class BlindingTest {
     assertThat(Audit.run(mirror, trust, new Dice(), count -> {}).size()).isEqualTo(auditor.size());
   }
 
+  /** Four members give these answers. For null, a member is silent. */
+  private static Opening opened(Entry entry, byte[]... answers) {
+    View view =
+        View.genesis(
+            View.Mode.BYZANTINE,
+            1,
+            List.of(1, 1, 1, 1),
+            1,
+            Limits.defaults(View.RequestAuthentication.VOUCHED));
+    return new Openings(
+            () -> view,
+            (id, query) ->
+                answers[id] == null
+                    ? new CompletableFuture<>()
+                    : CompletableFuture.completedFuture(answers[id]),
+            Duration.ofMillis(500))
+        .of(0, entry);
+  }
+
   @Test
-  void aReplicaThatWithholdsOrForgesOpeningsIsPassedBy() {
+  void oneMemberCanNeitherWithholdNorForgeNorDelayAnOpening() {
     Entry plain = plain(10);
     Opening right = Opening.ofHeader(plain, Opening.header(plain), 0);
-    Opening other = Opening.ofHeader(plain(11), Opening.header(plain), 0);
-    List<Store> stores =
-        Stream.of(new byte[0], new byte[Opening.BYTES], other.encode(), right.encode())
-            .<Store>map(
-                answer ->
-                    new RemoteStore(0, (id, query) -> CompletableFuture.completedFuture(answer)))
-            .toList();
+    Entry blinded = right.blind(plain);
+    byte[] forged = Opening.ofHeader(plain(11), Opening.header(plain), 0).encode();
+    byte[] refusal = new byte[Opening.BYTES];
 
-    for (int i = 0; i < 20; i++) {
-      UUID asker = new UUID(6, 7 + i % 2);
-      Openings openings =
-          new Openings(() -> asker, new Sources(() -> stores, Duration.ZERO), () -> stores);
-      assertThat(openings.of(0, right.blind(plain)).encode()).isEqualTo(right.encode());
-    }
+    assertThat(opened(blinded, null, refusal, forged, right.encode()).encode())
+        .isEqualTo(right.encode());
+    assertThat(opened(blinded, null, refusal, forged, refusal)).isNull();
+    assertThatThrownBy(() -> opened(blinded, null, refusal, forged, new byte[0]))
+        .hasMessageContaining("no replica opens entry 0");
   }
 
   /** Entries are stored and signed, so their bytes must never change. */
@@ -169,7 +185,8 @@ class BlindingTest {
     String seed = "%016x%016x".formatted(5, 12);
     String place =
         hex.formatHex(bytes("LOCKSTEP-LEDGER-SALT")) + seed + "%016x%08x00".formatted(1, 10);
-    String saltAndUser = sha256(place).substring(0, 32) + "00".repeat(16);
+    String salt = sha256(place).substring(0, 32);
+    String saltAndUser = salt + sha256(salt + "00".repeat(16)).substring(0, 32);
     Entry plain = plain(10);
     byte[] header = Opening.header(plain);
     Opening opening = Opening.ofHeader(plain, header, 0);
