@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.cli.fixtures.ManualPage;
 import dev.lockstep.testsupport.Await;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,17 +59,18 @@ final class ChartTrial {
 
   private static final String CALL =
       """
-      kubectl rollout status deploy/lockstep-gateway >/dev/null
       curl -sS --fail-with-body --cacert gateway/ca.crt --cert gateway/tls.crt --key gateway/tls.key \\
         --connect-to ::%s: -H "Authorization: Bearer $(cat gateway/token)" %s https://lockstep-gateway.default.svc:%s
       """;
 
   private final Hosts hosts;
+  private final ProcessKubelet kubelet;
   private final String service;
   private final ManualPage page;
 
   private ChartTrial(Path folder, String service) throws Exception {
     hosts = new Hosts(folder, ProcessKubelet.HOSTS);
+    kubelet = new ProcessKubelet(hosts);
     this.service = service;
     page = ManualPage.read("operate/kubernetes.md");
     // The pods' user must reach its volumes.
@@ -211,8 +213,20 @@ final class ChartTrial {
         .replace("lockstep init", service.equals("etcd") ? "lockstep etcd init" : "lockstep init");
   }
 
+  /** The gateway's pods share one address, so an old one can answer the probe of its successor. */
   private String call(String options, String portAndPath) throws Exception {
+    shell("kubectl rollout status deploy/lockstep-gateway");
+    kubelet.synchronize();
+    Await.until("the gateway", () -> listens(Integer.parseInt(portAndPath.split("/")[0])));
     return shell(CALL.formatted(hosts.address(ProcessKubelet.GATEWAY_HOST), options, portAndPath));
+  }
+
+  private boolean listens(int port) {
+    try (Socket socket = new Socket(hosts.address(ProcessKubelet.GATEWAY_HOST), port)) {
+      return socket.isConnected();
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   private void write(String digits) throws Exception {
@@ -238,7 +252,7 @@ final class ChartTrial {
     image(1, "amount");
     values(1);
     shell(GATEWAY_FILES);
-    new ProcessKubelet(hosts).start();
+    kubelet.start();
     assertThat(shell(commands("Install"))).contains("4 of 4 replicas healthy");
     write("1111");
     if (service.equals("kv")) {

@@ -65,7 +65,8 @@ final class ProcessKubelet extends Thread {
     }
   }
 
-  private void synchronize() throws Exception {
+  /** Stops the pods that are gone, and advances the others. */
+  synchronized void synchronize() throws Exception {
     Map<String, JsonNode> wanted = new HashMap<>();
     api("GET", "pods", "")
         .path("items")
