@@ -96,9 +96,9 @@ class SqlServeTest {
     try (SqlProcesses processes = new SqlProcesses(folder, "postgres")) {
       run("client-cert", shop.toString(), "ann", "--role=writer");
       run("client-cert", shop.toString(), "bob", "--role=writer");
-      run("client-revoke", shop.toString(), "bob");
       processes.startAll();
       processes.awaitHealth(() -> false);
+      run("client-revoke", shop.toString(), "bob");
       List<String> arguments =
           List.of(
               "sql",
