@@ -4,6 +4,7 @@ import dev.lockstep.cli.Json;
 import java.io.PrintWriter;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -38,7 +39,7 @@ public final class ReportOption {
    *
    * @return 0, the exit code
    */
-  public int result(Object... namesAndValues) {
+  public int result(@Nullable Object... namesAndValues) {
     if (json) {
       Json.print(spec.commandLine().getOut(), Json.fields(namesAndValues));
     }
