@@ -16,6 +16,9 @@ class CommandRandomTest {
   @Test
   void everyBitOfTheSeedCounts() {
     assertThat(random(1, 1L << 60, 5).nextLong()).isNotEqualTo(random(1, 0, 5).nextLong());
+    BatchContext extended = new BatchContext(1, 0, 0, 1, 0).withRulesVersion(5).withSeed(0, 1);
+    assertThat(new MessageContext(extended, TestContexts.CLIENT, 1, 1, 0).random().nextLong())
+        .isNotEqualTo(random(1, 0, 5).nextLong());
   }
 
   @Test
@@ -28,7 +31,7 @@ class CommandRandomTest {
   void loggedCommandsKeepTheirNumbers() {
     assertThat(random(1, 7, 4).nextLong())
         .isEqualTo(new Random(7 ^ 0x9E3779B97F4A7C15L).nextLong());
-    assertThat(random(1, 7, 5).ints(9).toArray()).startsWith(0xb5319a76).endsWith(0xc5d42b80);
+    assertThat(random(1, 7, 5).ints(9).toArray()).startsWith(0x558a11f3).endsWith(0x8c4ec35b);
   }
 
   @Test
