@@ -75,7 +75,8 @@ final class AccessCommands {
 
   @Command(
       name = "history",
-      description = "Show who wrote, read, granted and revoked a secret. Needs any right on its name.")
+      description =
+          "Show who wrote, read, granted and revoked a secret. Needs any right on its name.")
   static final class History extends StoreCommand.Named {
     @Option(names = "--json", description = JSON)
     private boolean json;
