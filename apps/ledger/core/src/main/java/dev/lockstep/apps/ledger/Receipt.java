@@ -83,12 +83,14 @@ public final class Receipt {
    * This receipt with the opening of an earlier one, for a holder that is neither its caller nor an
    * auditor.
    *
-   * @throws VerificationException if the other is a receipt for another entry
+   * @throws VerificationException if the other is damaged, or a receipt for another entry
    */
   public Receipt renewing(Receipt earlier) {
     if (!Arrays.equals(entry, earlier.entry)) {
       throw new VerificationException(
           "the earlier receipt is not for entry " + index + " of this ledger");
+    } else if (earlier.opening != null && !earlier.opening.fits(Entry.decode(entry))) {
+      throw new VerificationException("the opening in the earlier receipt is damaged");
     }
     return opening != null ? this : new Receipt(index, entry, earlier.opening, path, checkpoint);
   }

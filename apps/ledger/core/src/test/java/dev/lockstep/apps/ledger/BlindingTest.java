@@ -131,6 +131,8 @@ class BlindingTest {
       Receipt forged =
           Receipt.parse(receipt.replace(extra, Base64.getEncoder().encodeToString(changed)));
       assertThatThrownBy(() -> forged.verify(trust)).hasMessageContaining("commits to");
+      assertThatThrownBy(() -> rival.receipt(forged.index()).renewing(forged))
+          .hasMessageContaining("is damaged");
     }
   }
 
