@@ -32,6 +32,9 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
   /** Beyond this no regency is wanted in earnest, and numbers above it could overflow. */
   static final long HIGHEST = Long.MAX_VALUE / 4;
 
+  /** For so many timeouts a restarted replica waits for the link of a leader that others follow. */
+  static final int CONNECTING_TIMEOUTS = 8;
+
   private static final class Wanted {
     /** The highest regency that the replica asked for. */
     long regency;
@@ -59,6 +62,9 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
 
   /** When that deadline was set, in microseconds. */
   private long armedAt;
+
+  /** It has restarted without a SYNC, and the usual time for that has not begun. */
+  private boolean isConnecting;
 
   public Stops(
       int self,
@@ -91,8 +97,19 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
   /** Takes up where storage says that this replica had promised to be. */
   public void restore(long promise) {
     regency.restore(promise);
-    if (!regency.isSynced()) {
+    isConnecting = !regency.isSynced();
+  }
+
+  /**
+   * After a restart, the time for the SYNC begins with the links. Where the regency is going, the
+   * leader's link may be the last to come (F123).
+   */
+  private void armAfterRestart(int from, Message.Status status) {
+    if (from == regency.leader() || !status.synced()) {
       arm();
+    } else if (deadline == Long.MAX_VALUE) {
+      armedAt = clock.now();
+      deadline = armedAt + CONNECTING_TIMEOUTS * timeouts.current();
     }
   }
 
@@ -128,6 +145,9 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
 
   /** A STATUS is also a STOP, for a replica that lost the STOP itself. */
   public void onStatus(int from, Message.Status status) {
+    if (isConnecting) {
+      armAfterRestart(from, status);
+    }
     onStop(from, status.nextRegency());
     if (status.regency() > regency.installed()
         && status.regency() <= regency.asked()
@@ -238,13 +258,14 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
 
   /** The regency has this long to get going. */
   void arm() {
+    isConnecting = false;
     armedAt = clock.now();
     deadline = armedAt + timeouts.current();
   }
 
   /** The timeout has fallen back, also for the regency that has begun. */
   public void onBackOffEnded() {
-    if (deadline != Long.MAX_VALUE) {
+    if (deadline != Long.MAX_VALUE && !isConnecting) {
       deadline = Math.min(deadline, clock.now() + timeouts.current());
     }
   }

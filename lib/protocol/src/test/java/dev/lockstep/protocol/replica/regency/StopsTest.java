@@ -102,6 +102,7 @@ class StopsTest {
   @Test
   void aRegencyThatDoesNotGetGoingIsLeft() {
     stops.restore(1);
+    stops.onStatus(3, facts.status(1, false, 0));
     facts.at(PartFixture.TIMEOUT - 1);
     stops.onTime();
     assertThat(facts.sent).isEmpty();
@@ -111,10 +112,28 @@ class StopsTest {
     assertThat(stops.nextDeadline()).isGreaterThan(PartFixture.TIMEOUT);
   }
 
+  /** F123. */
+  @Test
+  void afterARestartTheTimeForTheSyncBeginsWithTheLinks() {
+    stops.restore(1);
+    facts.at(10 * PartFixture.TIMEOUT);
+    stops.onTime();
+    assertThat(facts.sent).isEmpty();
+
+    stops.onStatus(3, facts.status(1, true, 0));
+    stops.onBackOffEnded();
+    assertThat(stops.nextDeadline())
+        .isEqualTo((10 + Stops.CONNECTING_TIMEOUTS) * PartFixture.TIMEOUT);
+
+    stops.onStatus(1, facts.status(1, true, 0));
+    assertThat(stops.nextDeadline()).isEqualTo(11 * PartFixture.TIMEOUT);
+  }
+
   @Test
   void timeForTheSyncBeginsWhenGrantedLeasesEndOrAreReleased() {
     facts.grants.grant(0, 0, 7, 5_000_000);
     stops.restore(1);
+    stops.onStatus(3, facts.status(1, false, 0));
     assertThat(stops.nextDeadline()).isEqualTo(5_000_000 + PartFixture.TIMEOUT);
     facts.grants.release(0, 7);
     assertThat(stops.nextDeadline()).isEqualTo(PartFixture.TIMEOUT);
