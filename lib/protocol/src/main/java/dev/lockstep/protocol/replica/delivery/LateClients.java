@@ -35,15 +35,16 @@ final class LateClients {
    * The instance is about to be delivered.
    *
    * @param reach 0 in a local network
+   * @param ownDelay by how much this replica has lately been late itself
    */
-  void onDecided(Slot slot, long now, long reach) {
+  void onDecided(Slot slot, long now, long reach, long ownDelay) {
     if (slot.proposal == null || slot.acceptedSince < slot.proposal.since) {
       return;
     }
     long first = slot.acceptedSince - slot.proposal.since;
     quickest = first < quickest ? first : quickest + (first - quickest) / QUICKEST_MEMORY;
-    // The quickest tells of long wires, the second votes of busy machines.
-    long round = Math.max(quickest, now - slot.acceptedSince);
+    // The quickest tells of long wires, the second votes and its own delay of busy machines.
+    long round = Math.max(quickest, Math.max(now - slot.acceptedSince, ownDelay));
     long heldUp = first - (reach > 0 ? round + reach : ROUNDS * round);
     if (heldUp <= 0) {
       return;

@@ -162,9 +162,14 @@ public final class Timeouts {
         lossAfter(leastMicros), Math.min(ROUNDS_TO_LOSS * distances.roundTrip(peer), current()));
   }
 
+  /** How late this replica has lately been with its timers or its clients, in microseconds. */
+  public long ownDelay() {
+    return Math.max(slowest.micros(), load.micros());
+  }
+
   private long slowness() {
     long round = waited.micros();
-    long known = Math.max(slowest.micros(), load.micros());
+    long known = ownDelay();
     if (round <= known) {
       return known;
     }
