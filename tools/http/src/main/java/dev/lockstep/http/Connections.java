@@ -3,8 +3,10 @@ package dev.lockstep.http;
 import dev.lockstep.capacity.Capacity;
 import dev.lockstep.capacity.Entrance;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.impl.ConnectionBase;
+import io.vertx.core.net.impl.VertxConnection;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -24,6 +26,13 @@ final class Connections {
   /** Closes at once. Vert.x's own close waits until the peer has read all that was written. */
   static void abort(HttpConnection connection) {
     ((ConnectionBase) connection).channelHandlerContext().close();
+  }
+
+  /** Reads nothing from it for a while. */
+  static void rest(HttpConnection connection, Vertx timers, long millis) {
+    VertxConnection inner = (VertxConnection) connection;
+    inner.doPause();
+    timers.setTimer(millis, id -> inner.doResume());
   }
 
   void add(HttpConnection connection) {

@@ -34,7 +34,12 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Dispatcher {
   private static final long BODY_MILLIS = 30_000;
-  private static final long DRAIN_MILLIS = 2_000;
+  private static final long DRAIN_MILLIS = 3_000;
+
+  /** As long as Retry-After says. */
+  private static final long REST_MILLIS = 1_000;
+
+  private static final int LONG_BODY_BYTES = 8 << 10;
   private static final String BODY_MEMORY = "memory for bodies";
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
@@ -151,7 +156,9 @@ final class Dispatcher {
     private String identity;
 
     private String name = "none";
+    private Trace trace = Trace.NONE;
     private int size;
+    private long announced;
     private long timer = -1;
     private boolean isStream;
     private boolean isMisunderstood;
@@ -292,7 +299,7 @@ final class Dispatcher {
       }
       int most = body == null ? 0 : bounds.bodyBytes();
       String length = request.getHeader("Content-Length");
-      long announced = length == null ? 0 : Long.parseLong(length.strip());
+      announced = length == null ? 0 : Long.parseLong(length.strip());
       requireSize(announced, most);
       reserve(claim(calls), 1, "calls in flight");
       Capacity.Claim memory = claim(bodies);
@@ -301,7 +308,7 @@ final class Dispatcher {
         request.response().writeContinue();
       }
       timer = loop.owner().setTimer(BODY_MILLIS, id -> endSlowBody());
-      request.handler(part -> guarded(() -> add(part, most, announced, memory)));
+      request.handler(part -> guarded(() -> add(part, most, memory)));
       request.exceptionHandler(
           e ->
               guarded(
@@ -359,7 +366,7 @@ final class Dispatcher {
     }
 
     /** A chunked body announces no length, so it counts as it arrives. */
-    private void add(Buffer part, int most, long announced, Capacity.Claim memory) {
+    private void add(Buffer part, int most, Capacity.Claim memory) {
       requireSize((long) size + part.length(), most);
       reserve(memory, Math.max(announced, (long) size + part.length()), BODY_MEMORY);
       size += part.length();
@@ -390,8 +397,11 @@ final class Dispatcher {
       String key = request.getHeader(IdempotencyKeys.HEADER);
       String head = name + " " + request.uri() + " " + headers;
       Route.Family family = route.spec.family;
+      if (!route.spec.isOpen && !route.spec.isProbe) {
+        trace = listener.trace(route.spec.method, request::getHeader);
+      }
       CompletableFuture<Response> result =
-          (family == null ? completedFuture(route) : family.select(call))
+          (family == null ? completedFuture(route) : family.select(call).thenApply(this::named))
               .thenCompose(
                   chosen ->
                       key == null || chosen.spec.isReadOnly
@@ -406,11 +416,16 @@ final class Dispatcher {
       result.thenAccept(response -> loop.runOnContext(now -> send(response)));
     }
 
+    private Route named(Route chosen) {
+      name = chosen.name();
+      return chosen;
+    }
+
     private CompletableFuture<Response> start(Route route, Request call) {
       CompletableFuture<Request> given = completedFuture(call);
       return (route.blocks
               ? given.thenComposeAsync(waited -> unlessGone(route, waited), workers)
-              : given.thenCompose(route.handler))
+              : given.thenCompose(now -> runHandler(route, now)))
           .exceptionally(
               failure -> call.explain(Problem.of(failure, route.spec.isReadOnly)).response());
     }
@@ -420,7 +435,11 @@ final class Dispatcher {
         // A repetition that has joined this call by its key gets this too, and tries again.
         throw Problem.busy("The call's first caller left while it waited for a thread.");
       }
-      return route.handler.apply(call);
+      return runHandler(route, call);
+    }
+
+    private CompletableFuture<Response> runHandler(Route route, Request call) {
+      return trace.within(() -> route.handler.apply(call));
     }
 
     void send(Response response) {
@@ -434,6 +453,7 @@ final class Dispatcher {
       parts.clear();
       loop.owner().cancelTimer(timer);
       listener.answered(name, response.status, System.nanoTime() - began);
+      trace.end(name, response.status);
       if (stream != null && (isHead() || request.response().closed())) {
         stream.close();
       }
@@ -462,6 +482,10 @@ final class Dispatcher {
       }
       if (!isCalling) {
         drain();
+      }
+      if (response.status == 429 && Math.max(announced, size) > LONG_BODY_BYTES) {
+        // Reading the bodies of callers that repeat at once would take the time of all others.
+        Connections.rest(request.connection(), loop.owner(), REST_MILLIS);
       }
       connections.sending(
           request.connection(),

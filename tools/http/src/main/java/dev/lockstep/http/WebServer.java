@@ -25,6 +25,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +45,11 @@ public final class WebServer implements AutoCloseable {
   public interface Listener {
     /** The route is its name, or {@code none}. */
     void answered(String route, int status, long nanos);
+
+    /** A caller that has shown its token begins a call. A header that it lacks is null. */
+    default Trace trace(String method, Function<String, @Nullable String> headers) {
+      return Trace.NONE;
+    }
   }
 
   private final Vertx vertx;

@@ -368,6 +368,21 @@ class WebServerTest {
   }
 
   @Test
+  void aCallerThatRepeatsALongBodyAtOnceIsNotReadBeforeRetryAfter() throws Exception {
+    serveTwoTokens(new Bounds(10_000, 100_000, 100, 4, 1));
+    String request = post("/hold", "", "a".repeat(9_000));
+    Socket socket = send(request);
+    long refusedAt = System.nanoTime();
+    held.take().completeExceptionally(Problem.busy("full"));
+    assertThat(response(socket)).contains(" 429 ");
+
+    socket.getOutputStream().write(request.getBytes(ISO_8859_1));
+    held.take();
+
+    assertThat(System.nanoTime() - refusedAt).isGreaterThan(900_000_000);
+  }
+
+  @Test
   void oneTokenLeavesCallsForOthersAndForProbes() throws Exception {
     serveTwoTokens(new Bounds(1000, 4000, 100, 4, 1));
     for (int i = 0; i < 3; i++) {
