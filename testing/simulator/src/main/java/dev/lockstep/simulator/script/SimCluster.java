@@ -55,7 +55,7 @@ public final class SimCluster {
   private static final long PATIENCE = 60_000_000;
 
   private static final long EPOCH = 1_000_000_000_000L;
-  private static final int RAW_CLIENTS = 4;
+  private static final int RAW_CLIENTS = 16;
 
   private final Cluster group;
   private final World world;

@@ -9,6 +9,7 @@ import dev.lockstep.simulator.adversary.client.ClientFlood;
 import dev.lockstep.simulator.adversary.client.ClientForeign;
 import dev.lockstep.simulator.adversary.client.ClientGaps;
 import dev.lockstep.simulator.adversary.client.ClientHalves;
+import dev.lockstep.simulator.adversary.client.ClientHoard;
 import dev.lockstep.simulator.adversary.client.ClientJunkChanges;
 import dev.lockstep.simulator.adversary.client.ClientLate;
 import dev.lockstep.simulator.adversary.client.ClientNotLeader;
@@ -70,6 +71,7 @@ public final class ClientAdversaries {
         ClientBadTags.NAME,
         "calls through contacts, with tags that are wrong for some",
         ClientBadTags::new);
+    add(ClientHoard.NAME, "large requests that only one follower has", ClientHoard::new);
   }
 
   private ClientAdversaries() {}
@@ -86,9 +88,11 @@ public final class ClientAdversaries {
     return entry;
   }
 
-  /** The names that a run without contacts draws from. */
+  /** The names that a run without contacts draws from. It takes many hoarders to fill a room. */
   public static List<String> usualNames() {
-    return names().stream().filter(name -> !name.equals(ClientBadTags.NAME)).toList();
+    return names().stream()
+        .filter(name -> !name.equals(ClientBadTags.NAME) && !name.equals(ClientHoard.NAME))
+        .toList();
   }
 
   /** All names, in an order that does not change. */
