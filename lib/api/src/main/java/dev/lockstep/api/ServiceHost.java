@@ -102,6 +102,11 @@ public interface ServiceHost {
     throw new UnsupportedOperationException("this host has no key");
   }
 
+  /** Where the service publishes its own metrics. */
+  default ServiceMeters meters() {
+    return ServiceMeters.NONE;
+  }
+
   /** The id of this replica. */
   int replica();
 

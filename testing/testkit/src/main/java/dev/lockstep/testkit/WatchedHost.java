@@ -1,6 +1,7 @@
 package dev.lockstep.testkit;
 
 import dev.lockstep.api.ServiceHost;
+import dev.lockstep.api.ServiceMeters;
 import dev.lockstep.api.SortedStore;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -111,6 +112,11 @@ final class WatchedHost implements ServiceHost {
   @Override
   public byte[] deriveSecret(String purpose) {
     return host.deriveSecret(purpose);
+  }
+
+  @Override
+  public ServiceMeters meters() {
+    return host.meters();
   }
 
   @Override

@@ -46,6 +46,7 @@ public final class ReplicaHost implements ServiceHost {
 
   private final boolean scratch;
   private final boolean attests;
+  private final HostMeters meters;
   private @Nullable Path created;
   private @Nullable RollingStore store;
   private boolean constructed;
@@ -65,6 +66,7 @@ public final class ReplicaHost implements ServiceHost {
     this.credentials = credentials;
     parameters = ReservedParameters.forService(cluster.parameters());
     replica = settings.id();
+    meters = new HostMeters(replica);
     place = settings.data().map(data -> data.resolve(folder)).orElse(null);
     this.scratch = scratch || place == null;
     attests = !scratch && NoteSigner.isAllowed(cluster, settings);
@@ -168,6 +170,11 @@ public final class ReplicaHost implements ServiceHost {
   @Override
   public byte[] deriveSecret(String purpose) {
     return credentials.deriveSecret(purpose);
+  }
+
+  @Override
+  public HostMeters meters() {
+    return meters;
   }
 
   @Override

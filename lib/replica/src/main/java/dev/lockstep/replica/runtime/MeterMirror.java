@@ -63,8 +63,9 @@ public final class MeterMirror {
           .description(id.getDescription())
           .tags(tags.and(id.getTags()))
           .register(target);
-    } else if (meter instanceof FunctionCounter counter) {
-      return FunctionCounter.builder(id.getName(), counter, FunctionCounter::count)
+    } else if (id.getType() == Meter.Type.COUNTER) {
+      return FunctionCounter.builder(
+              id.getName(), meter, each -> each.measure().iterator().next().getValue())
           .description(id.getDescription())
           .tags(tags.and(id.getTags()))
           .register(target);
