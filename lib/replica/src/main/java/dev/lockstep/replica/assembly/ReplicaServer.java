@@ -14,6 +14,7 @@ import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.replica.access.Revocations;
 import dev.lockstep.replica.clients.ClientGate;
 import dev.lockstep.replica.clients.DirectQueryServer;
+import dev.lockstep.replica.clients.LoopLag;
 import dev.lockstep.replica.clients.RequestHandover;
 import dev.lockstep.replica.clients.RequestIntake;
 import dev.lockstep.replica.execution.ReplicaHost;
@@ -39,6 +40,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -151,6 +153,7 @@ public final class ReplicaServer {
     protocol.loop().repeat(this::refreshContacts, 1000);
     VersionPoll poll = new VersionPoll(parts.serviceWatch().versions(), asked::ask);
     protocol.loop().repeat(() -> poll.look(parts.newestView(), protocol.connected()), 1000);
+    given.hosts.stream().limit(1).forEach(host -> host.meters().bindTo(metrics.registry()));
     clientAddress = listener.start().join();
     if (given.settings.adminPort() != ReplicaSettings.NO_ADMIN) {
       AdminServer server = adminServer(page);
@@ -186,6 +189,10 @@ public final class ReplicaServer {
                 links.routes(),
                 parts.counters(),
                 ClientGate.unaskedOrNull(given.cluster)));
+    for (Executor each : threads.clientLoops()) {
+      LoopLag lag = new LoopLag(each, System::nanoTime, protocol::onIntakeLag);
+      protocol.loop().repeat(lag::look, LoopLag.PERIOD_MILLIS);
+    }
     if (given.requestVerifier == null) { // which is the application's code, and may take long
       listener.hostOn(loop);
     }

@@ -1,10 +1,14 @@
 package dev.lockstep.replica.clients;
 
 import dev.lockstep.network.ClientConnection;
+import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.replica.runtime.ReplicaCounters;
 import io.netty.channel.EventLoop;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -24,6 +28,9 @@ final class LongRequests {
   static final int ROUND_BYTES = 1 << 20;
 
   private static final long LOOK_MILLIS = 2;
+
+  /** A request that waits so long shows a backlog, whether ordering or reading is behind. */
+  private static final long BACKLOG_NANOS = 50_000_000;
 
   private final EventLoop loop;
   private final RequestHandover handover;
@@ -56,13 +63,9 @@ final class LongRequests {
   }
 
   void onBegun(ClientConnection connection, int bytes) {
-    boolean isTaken = handover.takesLongRequests();
-    if (isTaken && unread.isEmpty() && begunBytes < ROUND_BYTES) {
+    if (handover.takesLongRequests() && unread.isEmpty() && begunBytes < ROUND_BYTES) {
       begunBytes += bytes;
     } else {
-      if (!isTaken) {
-        counters.longRequestWaits();
-      }
       unread.put(connection, new Unread(bytes, clock.getAsLong()));
       handover.countUnread(1);
       review.accept(connection);
@@ -91,16 +94,31 @@ final class LongRequests {
   private void nextRound() {
     isScheduled = false;
     begunBytes = 0;
-    while (!unread.isEmpty() && begunBytes < ROUND_BYTES && handover.takesLongRequests()) {
-      Map.Entry<ClientConnection, Unread> first = unread.entrySet().iterator().next();
-      ClientConnection connection = first.getKey();
-      if (begunBytes == 0) {
-        handover.onWaitedUnread(clock.getAsLong() - first.getValue().sinceNanos());
+    Set<ClientId> awaited = unread.isEmpty() ? Set.of() : handover.awaitedClients();
+    if (!awaited.isEmpty()) {
+      for (ClientConnection connection : List.copyOf(unread.keySet())) {
+        if (begunBytes < ROUND_BYTES && awaited.contains(connection.client())) {
+          begin(connection);
+        }
       }
-      begunBytes += first.getValue().bytes();
-      forget(connection);
-      review.accept(connection);
+    }
+    while (!unread.isEmpty() && begunBytes < ROUND_BYTES && handover.takesLongRequests()) {
+      begin(unread.keySet().iterator().next());
     }
     scheduleRound();
+  }
+
+  private void begin(ClientConnection connection) {
+    Unread waiting = Objects.requireNonNull(unread.get(connection));
+    long waited = clock.getAsLong() - waiting.sinceNanos();
+    if (begunBytes == 0) {
+      handover.onWaitedUnread(waited);
+    }
+    if (waited >= BACKLOG_NANOS) {
+      counters.longRequestWaits();
+    }
+    begunBytes += waiting.bytes();
+    forget(connection);
+    review.accept(connection);
   }
 }

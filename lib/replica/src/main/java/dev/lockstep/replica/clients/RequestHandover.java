@@ -1,7 +1,9 @@
 package dev.lockstep.replica.clients;
 
+import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.replica.clients.RequestIntake.Incoming;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -22,6 +24,11 @@ public final class RequestHandover {
     /** Whether long requests should stay unread for now. Any thread. */
     default boolean hasEnoughWork() {
       return false;
+    }
+
+    /** The clients whose long requests are to be read all the same, and first. Any thread. */
+    default Set<ClientId> awaitedClients() {
+      return Set.of();
     }
   }
 
@@ -106,6 +113,11 @@ public final class RequestHandover {
   /** Whether a long request may be read. If too many wait, the core takes or refuses some. */
   boolean takesLongRequests() {
     return hasRoom() && (!core.hasEnoughWork() || unread.get() > UNREAD_MOST);
+  }
+
+  /** The clients whose long requests may be read out of turn. */
+  Set<ClientId> awaitedClients() {
+    return hasRoom() ? core.awaitedClients() : Set.of();
   }
 
   /** So many more connections wait with a long request. */

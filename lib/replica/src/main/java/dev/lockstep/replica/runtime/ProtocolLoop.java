@@ -1,6 +1,7 @@
 package dev.lockstep.replica.runtime;
 
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.LeaseMessage;
 import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Manifest;
@@ -88,6 +89,10 @@ public final class ProtocolLoop implements CheckpointEvents, RequestHandover.Cor
   private volatile CoreStatus status;
 
   private volatile boolean hasEnoughWork;
+  private volatile Set<ClientId> awaitedClients = Set.of();
+
+  /** Finding them costs a pass over the open batches, so it is done only while requests wait. */
+  private volatile boolean isAwaitedWanted;
 
   private final Set<Integer> connected = ConcurrentHashMap.newKeySet();
 
@@ -257,6 +262,10 @@ public final class ProtocolLoop implements CheckpointEvents, RequestHandover.Cor
   private void closeTurn() {
     status = replica.status();
     hasEnoughWork = replica.hasEnoughWork();
+    if (isAwaitedWanted) {
+      isAwaitedWanted = false;
+      awaitedClients = replica.awaitedClients();
+    }
     if (transfer.isRunning()) {
       transfer.look(status.transfer(), status.lastDelivered());
     }
@@ -327,6 +336,12 @@ public final class ProtocolLoop implements CheckpointEvents, RequestHandover.Cor
   @Override
   public boolean hasEnoughWork() {
     return hasEnoughWork;
+  }
+
+  @Override
+  public Set<ClientId> awaitedClients() {
+    isAwaitedWanted = true;
+    return awaitedClients;
   }
 
   @Override

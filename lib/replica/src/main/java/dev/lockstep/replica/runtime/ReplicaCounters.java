@@ -221,7 +221,7 @@ public final class ReplicaCounters {
         .description("Pauses in reading from a client that left replies unread")
         .register(registry);
     counter("lockstep.client.deferred", longRequestsWaited)
-        .description("Long requests that waited unread while the group had enough work")
+        .description("Long requests that waited unread for 50 ms or more")
         .register(registry);
     counter("lockstep.client.paused", clientsPaused)
         .description("Pauses in reading from all clients while the protocol was behind")

@@ -16,6 +16,7 @@ import dev.lockstep.replica.runtime.TestLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ClientLaneTest {
@@ -31,6 +32,7 @@ class ClientLaneTest {
   private long now = 1;
   private long lag;
   private boolean hasEnoughWork;
+  private Set<ClientId> awaited = Set.of();
   private final ClientLane lane =
       new ClientLane(
           loop.loop(),
@@ -50,6 +52,11 @@ class ClientLaneTest {
                 @Override
                 public boolean hasEnoughWork() {
                   return hasEnoughWork;
+                }
+
+                @Override
+                public Set<ClientId> awaitedClients() {
+                  return awaited;
                 }
               }),
           new ReplicaCounters(0),
@@ -218,6 +225,19 @@ class ClientLaneTest {
 
     assertThat(alice.isRead).isTrue();
     assertThat(lag).isEqualTo(50_000_000);
+  }
+
+  @Test
+  void aLongRequestThatAProposalMayNameIsReadOutOfTurn() {
+    hasEnoughWork = true;
+    lane.onLongMessage(alice, 99_000);
+    lane.onLongMessage(bob, 99_000);
+    awaited = Set.of(BOB);
+
+    loop.advanceMillis(2);
+
+    assertThat(alice.isRead).isFalse();
+    assertThat(bob.isRead).isTrue();
   }
 
   @Test

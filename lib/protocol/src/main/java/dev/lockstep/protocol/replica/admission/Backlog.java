@@ -1,6 +1,7 @@
 package dev.lockstep.protocol.replica.admission;
 
 import dev.lockstep.protocol.message.Batch;
+import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.facts.Regency;
@@ -11,6 +12,8 @@ import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.requests.PooledRequest;
 import dev.lockstep.protocol.replica.requests.RequestPool;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -55,6 +58,22 @@ public final class Backlog {
     return hasEnough;
   }
 
+  /** The clients whose unread requests come first, because a proposal may name them. */
+  public Set<ClientId> awaited() {
+    Set<ClientId> awaited = new HashSet<>();
+    for (Slot slot : window.slots()) {
+      for (Batch value : slot.values.values()) {
+        PooledRequest[] named = pool.named(value);
+        for (int i = 0; i < named.length; i++) {
+          if (!named[i].isAuthentic()) {
+            awaited.add(value.references().get(i).client());
+          }
+        }
+      }
+    }
+    return awaited;
+  }
+
   /** Due at the end of each turn. */
   public void review() {
     boolean hadEnough = hasEnough;
@@ -63,14 +82,11 @@ public final class Backlog {
       return;
     }
     long ordering = 0;
-    boolean lacksAny = false;
     for (Slot slot : window.slots()) {
       for (Batch value : slot.values.values()) {
         for (PooledRequest named : pool.named(value)) {
           Request body = named.requestOrNull();
           ordering += body == null ? 0 : body.operation().length();
-          // It may be among the unread ones.
-          lacksAny |= (body == null || !named.isAuthentic()) && !pool.isUnheld(named.digest());
         }
       }
     }
@@ -79,7 +95,7 @@ public final class Backlog {
     }
     if (clock.now() < busyUntil) {
       timeouts.onOverload();
-      hasEnough = !lacksAny;
+      hasEnough = true;
     }
   }
 

@@ -62,13 +62,15 @@ class BacklogTest {
   }
 
   @Test
-  void readingGoesOnWhileAProposedRequestIsMissing() {
+  void onlyTheClientOfAMissingProposedRequestIsRead() {
     propose(1, pending(1, batchBytes));
     propose(2, request(2, 10));
-    assertThat(backlog.hasEnough()).isFalse();
+    assertThat(backlog.hasEnough()).isTrue();
+    assertThat(backlog.awaited()).containsExactly(new ClientId(0, 2));
 
     pending(2, 10);
     backlog.review();
-    assertThat(backlog.hasEnough()).isTrue();
+
+    assertThat(backlog.awaited()).isEmpty();
   }
 }
