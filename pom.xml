@@ -143,6 +143,7 @@
     <jsqlparser.version>5.3</jsqlparser.version>
     <junit.version>5.14.5</junit.version>
     <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <!-- The newest versions whose native files are published for every platform that we name. -->
     <netty.version>4.2.22.Final</netty.version>
     <netty-tcnative.version>2.0.87.Final</netty-tcnative.version>

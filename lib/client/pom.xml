@@ -43,6 +43,13 @@
       <version>${micrometer.version}</version>
       <optional>true</optional>
     </dependency>
+    <!-- Likewise for programs that pass an OpenTelemetry. -->
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+      <version>${opentelemetry.version}</version>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>

@@ -16,8 +16,10 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.view.GroupRule;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +36,9 @@ final class Call extends Invocation {
 
   /** What enough replicas say that its command threw; null if they do not. */
   String thrownClass;
+
+  /** Is told which replica has replied; null unless the call is traced. */
+  IntConsumer replies;
 
   /** What became of it, from its end in the core until its caller is told. */
   private ClientResult.Status status;
@@ -220,5 +225,15 @@ final class Call extends Invocation {
     return late
         ? new InvocationTimeoutException(outcome, sentence)
         : new InvocationException(outcome, sentence);
+  }
+
+  /** The name of a failure in metrics and traces. */
+  static String outcome(Throwable failure) {
+    if (failure instanceof CommandThrewException) {
+      return "threw";
+    }
+    return failure instanceof InvocationException known
+        ? known.outcome().name().toLowerCase(Locale.ROOT)
+        : "cancelled";
   }
 }

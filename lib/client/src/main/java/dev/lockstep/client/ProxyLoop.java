@@ -82,6 +82,9 @@ final class ProxyLoop implements ClientActions, LinkHandler, ContactClient.Host 
   private final Set<Long> refused = new HashSet<>();
   private boolean inBundle;
 
+  /** Whether any call was ever traced. */
+  private boolean isTraced;
+
   /** When this turn began, in microseconds. */
   private long now;
 
@@ -285,6 +288,7 @@ final class ProxyLoop implements ClientActions, LinkHandler, ContactClient.Host 
   private void take() {
     enter();
     for (Call call = submitted.poll(); call != null; call = submitted.poll()) {
+      isTraced |= call.replies != null;
       bundler.add(call);
     }
   }
@@ -471,6 +475,14 @@ final class ProxyLoop implements ClientActions, LinkHandler, ContactClient.Host 
   @Override
   public void replied(long id, int replica, Outcome outcome, Bytes result) {
     exceptions.onReplied(id, replica);
+    if (isTraced) {
+      for (Invocation each : bundler.callsOf(id)) {
+        IntConsumer replies = ((Call) each).replies;
+        if (replies != null) {
+          replies.accept(replica);
+        }
+      }
+    }
     Call call = (Call) bundler.firstOf(id);
     if (call.listener != null
         && !call.future.isDone()

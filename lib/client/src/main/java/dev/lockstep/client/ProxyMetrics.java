@@ -1,7 +1,5 @@
 package dev.lockstep.client;
 
-import dev.lockstep.api.CommandThrewException;
-import dev.lockstep.api.InvocationException;
 import dev.lockstep.network.NetworkCounters;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -18,7 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** The meters of a proxy. Micrometer is optional, so this class is loaded only when it is used. */
 @NullMarked
@@ -60,7 +57,9 @@ final class ProxyMetrics {
     call.future.whenComplete(
         (result, failure) ->
             timers
-                .computeIfAbsent(new Kind(call.read, outcome(failure)), this::timer)
+                .computeIfAbsent(
+                    new Kind(call.read, failure == null ? "success" : Call.outcome(failure)),
+                    this::timer)
                 .record(System.nanoTime() - start, TimeUnit.NANOSECONDS));
   }
 
@@ -69,15 +68,6 @@ final class ProxyMetrics {
         .description("Calls that have ended, by kind and outcome")
         .tags(tags.and("kind", kind.read ? "unordered" : "ordered", "outcome", kind.outcome))
         .register(registry);
-  }
-
-  private static String outcome(@Nullable Throwable failure) {
-    if (failure == null) {
-      return "success";
-    } else if (failure instanceof CommandThrewException) {
-      return "threw";
-    }
-    return failure instanceof InvocationException known ? lower(known.outcome()) : "cancelled";
   }
 
   private static String lower(Enum<?> constant) {

@@ -36,6 +36,7 @@ import dev.lockstep.protocol.view.View;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.opentelemetry.api.OpenTelemetry;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -89,6 +90,9 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
   /** Null unless the application gave a registry. */
   private final ProxyMetrics metrics;
 
+  /** Null unless the application gave an OpenTelemetry. */
+  private final ProxyTraces traces;
+
   private final long callTimeoutMicros;
   private final UUID id;
   private final ClientCredentials credentials;
@@ -128,6 +132,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
                 id,
                 () -> room - inFlight.availablePermits(),
                 networkCounters);
+    traces = builder.telemetry == null ? null : new ProxyTraces(builder.telemetry, cluster.name());
     ReplicaLinks links =
         new ReplicaLinks(
             loop,
@@ -215,6 +220,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
     private EventLoopGroup group;
     private InstantSource clock = InstantSource.system();
     private MeterRegistry meters;
+    private OpenTelemetry telemetry;
 
     private Builder(ClusterConfig cluster, ClientCredentials credentials) {
       this.cluster = Objects.requireNonNull(cluster, "cluster");
@@ -260,6 +266,15 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
      */
     public Builder meterRegistry(MeterRegistry registry) {
       meters = Objects.requireNonNull(registry, "registry");
+      return this;
+    }
+
+    /**
+     * Each call continues the trace of the thread that makes it. The application brings
+     * OpenTelemetry, and closes it.
+     */
+    public Builder openTelemetry(OpenTelemetry openTelemetry) {
+      telemetry = Objects.requireNonNull(openTelemetry, "openTelemetry");
       return this;
     }
 
@@ -370,6 +385,9 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
   private void observe(Call call) {
     if (metrics != null) {
       metrics.observe(call);
+    }
+    if (traces != null) {
+      traces.observe(call);
     }
   }
 

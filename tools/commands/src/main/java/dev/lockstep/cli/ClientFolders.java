@@ -27,10 +27,14 @@ public final class ClientFolders {
 
   /** A proxy of the client whose calls end after the timeout. */
   public static ServiceProxy connect(ClientDirectory client, Duration timeout) {
+    return builder(client, timeout).build();
+  }
+
+  /** The same, for further settings. */
+  public static ServiceProxy.Builder builder(ClientDirectory client, Duration timeout) {
     Timing timing =
         client.settings().timing().withCallTimeout(TimeUnit.MICROSECONDS.convert(timeout));
     return ServiceProxy.builder(client)
-        .settings(new ClientSettings(timing, client.settings().queuedCalls()))
-        .build();
+        .settings(new ClientSettings(timing, client.settings().queuedCalls()));
   }
 }

@@ -10,6 +10,7 @@ import dev.lockstep.client.ServiceProxy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.UnaryOperator;
 
 /** How commands reach the service of a cluster. */
 @FunctionalInterface
@@ -33,6 +34,13 @@ public interface Connector {
 
   /** Over the network, with the keys that are in the folder. */
   static Connection overNetwork(Path directory, Duration patience) throws IOException {
+    return overNetwork(directory, patience, UnaryOperator.identity());
+  }
+
+  /** The same, with further settings for the proxy of a single group. */
+  static Connection overNetwork(
+      Path directory, Duration patience, UnaryOperator<ServiceProxy.Builder> settings)
+      throws IOException {
     for (Application application : Applications.all()) {
       RoutingClient routing = application.connect(directory, patience).orElse(null);
       if (routing != null) {
@@ -40,7 +48,8 @@ public interface Connector {
       }
     }
     Applications.checkUse(CoreCommand.CLIENT, directory);
-    ServiceProxy proxy = ClientFolders.connect(ClientFolders.open(directory), patience);
+    ServiceProxy proxy =
+        settings.apply(ClientFolders.builder(ClientFolders.open(directory), patience)).build();
     return of(proxy, proxy::close);
   }
 

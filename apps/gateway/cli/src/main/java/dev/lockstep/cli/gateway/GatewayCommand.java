@@ -16,6 +16,8 @@ import dev.lockstep.http.Access;
 import dev.lockstep.http.ClientLogin;
 import dev.lockstep.http.Route;
 import dev.lockstep.replica.BuildInfo;
+import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.sdk.OpenTelemetrySdk;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -33,6 +35,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -137,6 +140,8 @@ final class GatewayCommand implements Callable<Integer> {
           "Jars and folders with an Application that adds routes, and for --start with the service. A typed service's routes need none.")
   private String classpath = "";
 
+  @Mixin private TraceOptions traces = new TraceOptions();
+
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -145,9 +150,11 @@ final class GatewayCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     checkOptions();
-    try (OpenIdIssuer users = users()) {
+    try (OpenIdIssuer users = users();
+        OpenTelemetrySdk sdk = traces.open()) {
+      OpenTelemetry telemetry = sdk == null ? OpenTelemetry.noop() : sdk;
       int started = start ? startGroup() : 0;
-      return started != 0 ? started : Serving.run(serving -> serve(serving, users));
+      return started != 0 ? started : Serving.run(serving -> serve(serving, users, telemetry));
     }
   }
 
@@ -159,7 +166,7 @@ final class GatewayCommand implements Callable<Integer> {
     }
   }
 
-  private void serve(Serving serving, @Nullable OpenIdIssuer users)
+  private void serve(Serving serving, @Nullable OpenIdIssuer users, OpenTelemetry telemetry)
       throws IOException, InterruptedException {
     List<Connector.Connection> connections = new ArrayList<>();
     try {
@@ -167,7 +174,8 @@ final class GatewayCommand implements Callable<Integer> {
       List<GatewayRoutes> all = new ArrayList<>();
       for (Path folder : Stream.concat(Stream.of(directory), clients.stream()).toList()) {
         Connector.Connection connection =
-            Connector.overNetwork(folder, Duration.ofSeconds(timeout));
+            Connector.overNetwork(
+                folder, Duration.ofSeconds(timeout), proxy -> proxy.openTelemetry(telemetry));
         connections.add(connection);
         all.add(GatewayRoutes.of(folder, connection.invoker(), service, applications));
       }
@@ -177,7 +185,13 @@ final class GatewayCommand implements Callable<Integer> {
         routes.put(login.secret(), all.get(routes.size()).routes());
       }
       try (Gateway gateway =
-          new Gateway(access(""), BuildInfo.version(), all.get(0).commandBytes(), routes, users)) {
+          new Gateway(
+              access(""),
+              BuildInfo.version(),
+              all.get(0).commandBytes(),
+              routes,
+              users,
+              telemetry)) {
         announce(gateway, all.get(0), connections.get(0).invoker());
         serving.await();
       }

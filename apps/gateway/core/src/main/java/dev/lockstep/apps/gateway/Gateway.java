@@ -10,16 +10,14 @@ import dev.lockstep.http.Response;
 import dev.lockstep.http.Route;
 import dev.lockstep.http.User;
 import dev.lockstep.http.WebServer;
-import io.micrometer.core.instrument.Timer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.opentelemetry.api.OpenTelemetry;
 import java.io.IOException;
 import java.net.URI;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +28,8 @@ public final class Gateway implements AutoCloseable {
   /** Room for JSON, which is longer than the command that it stands for. */
   private static final int LEAST_BODY_BYTES = 1 << 20;
 
-  private record Series(String route, int status) {}
-
   private final PrometheusMeterRegistry meters =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  private final Map<Series, Timer> timers = new HashMap<>();
   private final WebServer server;
 
   /**
@@ -48,7 +43,8 @@ public final class Gateway implements AutoCloseable {
       String version,
       int commandBytes,
       Map<String, List<Route>> routesByToken,
-      User.@Nullable Tokens users)
+      User.@Nullable Tokens users,
+      OpenTelemetry telemetry)
       throws IOException {
     Route metrics =
         Route.get("/metrics", "getMetrics", "The gateway's metrics, for Prometheus.")
@@ -72,20 +68,8 @@ public final class Gateway implements AutoCloseable {
             Bounds.forBodiesOf(Math.max(commandBytes, LEAST_BODY_BYTES)),
             all,
             users,
-            this::count);
+            new Observer(meters, telemetry));
     CapacityMetrics.publish(server.capacities(), meters);
-  }
-
-  private void count(String route, int status, long nanos) {
-    timers
-        .computeIfAbsent(
-            new Series(route, status),
-            series ->
-                Timer.builder("lockstep.gateway.requests")
-                    .description("Requests, by route and status")
-                    .tags("route", route, "status", Integer.toString(status))
-                    .register(meters))
-        .record(nanos, TimeUnit.NANOSECONDS);
   }
 
   public URI address() {

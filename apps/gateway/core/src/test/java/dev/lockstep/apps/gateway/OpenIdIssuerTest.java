@@ -27,6 +27,7 @@ import dev.lockstep.http.Response;
 import dev.lockstep.http.Route;
 import dev.lockstep.http.User;
 import dev.lockstep.testsupport.Await;
+import io.opentelemetry.api.OpenTelemetry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -128,7 +129,9 @@ class OpenIdIssuerTest {
                 .returnsText("text/event-stream")
                 .async(
                     call -> CompletableFuture.completedFuture(Response.events(new EventStream()))));
-    Gateway gateway = new Gateway(Access.loopback(0, ""), "1", 1, Map.of(OWN, routes), users);
+    Gateway gateway =
+        new Gateway(
+            Access.loopback(0, ""), "1", 1, Map.of(OWN, routes), users, OpenTelemetry.noop());
     open.addAll(List.of(gateway, users));
     address = gateway.address().toString();
   }
