@@ -20,6 +20,9 @@ public enum ExecutionRule {
   CHECKED_RANGES(4),
   /** A typed service has a quota. */
   TYPED_QUOTA(4),
+  /** A typed call can be a step of a load. */
+  LOAD_STEPS(5),
+
   /** {@link MessageContext#random} and new ids are hashes of a seed of 128 bits. */
   HASHED_RANDOM(5),
   /** A ledger's entries have salted hashes, and no seed. */

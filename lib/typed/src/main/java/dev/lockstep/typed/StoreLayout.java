@@ -29,7 +29,10 @@ enum StoreLayout {
   /** With the empty name. The value is the i64 time of the last batch, if it left timers due. */
   BACKLOG,
   /** With the empty name. The value is how often the quota was set, and the quota, both i64. */
-  QUOTA;
+  QUOTA,
+
+  /** Then a client's id. The value is the position of that client's load with this name. */
+  LOAD;
 
   byte[] prefix(String name) {
     return ((char) ordinal() + name + "\0").getBytes(UTF_8);

@@ -55,8 +55,7 @@ public final class TypedCalls {
    * @throws RefusedException if the call has changed nothing
    */
   public static byte[] result(byte[] reply) {
-    if (reply.length >= OK_BYTES.length
-        && Arrays.equals(reply, 0, OK_BYTES.length, OK_BYTES, 0, OK_BYTES.length)) {
+    if (isOk(reply)) {
       return Arrays.copyOfRange(reply, OK_BYTES.length, reply.length);
     } else if (reply.length == 0) {
       throw threw();
@@ -87,6 +86,11 @@ public final class TypedCalls {
     return new RefusedException(
         RefusedException.SERVICE_THREW,
         "the service threw an exception, and changed nothing; the replicas' logs have the stack trace");
+  }
+
+  static boolean isOk(byte[] reply) {
+    return reply.length >= OK_BYTES.length
+        && Arrays.equals(reply, 0, OK_BYTES.length, OK_BYTES, 0, OK_BYTES.length);
   }
 
   static byte[] refusal(RefusedException refused) {

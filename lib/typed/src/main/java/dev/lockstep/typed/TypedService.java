@@ -11,6 +11,7 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Need;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.ServiceHost;
+import dev.lockstep.api.ServiceMeters;
 import dev.lockstep.api.SortedStore;
 import dev.lockstep.api.StoreQuota;
 import dev.lockstep.api.StoredService;
@@ -77,6 +78,7 @@ public abstract class TypedService extends StoredService
   private final TimerFiring timers;
   private final EventLogs logs;
   private final StoreQuota quota;
+  private final ServiceMeters meters;
   private int newestVersion;
 
   /**
@@ -89,6 +91,7 @@ public abstract class TypedService extends StoredService
     methods = TypedMethod.allOf(api);
     checkClass(getClass(), api);
     scope = new Scope(host.store());
+    meters = host.meters();
     timers = new TimerFiring(scope);
     logs = new EventLogs(this, scope);
     quota = new StoreQuota(scope.store, QUOTA_FORMAT, ExecutionRule.TYPED_QUOTA);
@@ -283,12 +286,13 @@ public abstract class TypedService extends StoredService
   }
 
   @Override
-  public final List<Need> needs(byte[] command, CallKind kind) {
+  public final List<Need> needs(byte[] sent, CallKind kind) {
     if (kind == CallKind.DIRECT) {
       return List.of(); // it only describes the methods
     } else if (kind == CallKind.ATTESTATION) {
       return kind.defaultNeeds();
     }
+    byte[] command = LoadStep.callIn(sent);
     String name = TypedCalls.firstWord(command);
     TypedMethod method = methods.get(name);
     if (name.equals(EventLogs.READ)) {
@@ -303,8 +307,24 @@ public abstract class TypedService extends StoredService
       scope.begin(context, context.serviceVersion(), true);
       return quota.execute(command, context.isOrdered(), state -> store.put(QUOTA_KEY, state));
     }
+    LoadStep step = ExecutionRule.LOAD_STEPS.holdsIn(context) ? LoadStep.of(command) : null;
+    byte[] call = step == null ? command : LoadStep.callIn(command);
+    String name = TypedCalls.firstWord(call);
+    boolean isKnown = methods.containsKey(name) || name.equals(EventLogs.READ);
+    Consumer<String> ended = meters.beginCall(isKnown ? name : ":unknown", context);
+    String outcome = "threw";
+    try {
+      byte[] reply = dispatch(name, call, step, context);
+      outcome = TypedCalls.isOk(reply) ? "ok" : "refused";
+      return reply;
+    } finally {
+      ended.accept(outcome);
+    }
+  }
+
+  private byte[] dispatch(
+      String name, byte[] command, @Nullable LoadStep step, MessageContext context) {
     int version = context.serviceVersion();
-    String name = TypedCalls.firstWord(command);
     int from = TypedCalls.after(name, command);
     TypedMethod method = methods.get(name);
     scope.begin(context, version, method == null || method.isRead());
@@ -323,6 +343,9 @@ public abstract class TypedService extends StoredService
         context.markAsRead();
         return method.call(this, command, from, version);
       }
+      if (step != null) {
+        step.requireTurn(scope.store, context.client());
+      }
       require(
           context.isOrdered(),
           "not-a-read",
@@ -332,6 +355,9 @@ public abstract class TypedService extends StoredService
             long before = scope.bytesWithoutNewShapes();
             scope.writing(Shapes.METHODS);
             byte[] reply = method.call(this, command, from, version);
+            if (step != null) {
+              step.take(scope.store, context.client());
+            }
             String excess = quota.excess(scope.bytesWithoutNewShapes() - before);
             if (excess != null) {
               throw new RefusedException(QUOTA_EXCEEDED, excess);

@@ -1,5 +1,7 @@
 package dev.lockstep.cli.input;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import dev.lockstep.cli.Text;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 
@@ -13,6 +15,15 @@ public final class BadRecordException extends IOException {
   public BadRecordException(long line, String reason) {
     super("Line " + line + ": " + reason);
     this.line = line;
+  }
+
+  /** For a record that begins on this line, and that the parser has refused. */
+  public static BadRecordException notJson(long line, JsonProcessingException e) {
+    return new BadRecordException(
+        e.getLocation() == null ? line : e.getLocation().getLineNr(),
+        "this is not valid JSON: "
+            + Text.printable(
+                e.getOriginalMessage().replaceFirst("(?s)\\s*\\([^(]*\\[Source.*", "")));
   }
 
   /** The line, from 1, on which the record begins. */

@@ -13,6 +13,7 @@ import dev.lockstep.apps.gateway.Descriptions;
 import dev.lockstep.cli.ClientFolders;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.Text;
+import dev.lockstep.cli.input.CharsetConverter;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.client.ServiceProxy;
@@ -21,6 +22,7 @@ import dev.lockstep.typed.ServiceDescription;
 import dev.lockstep.typed.TypedCalls;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -71,9 +73,24 @@ final class CallCommand implements Callable<Integer> {
   private String argument = "";
 
   @Option(
+      names = "--from",
+      paramLabel = "FILE",
+      description =
+          "Call the method once for each row of this CSV or JSON Lines file. The same command goes on after an interruption.")
+  private @Nullable Path from;
+
+  @Option(
+      names = "--encoding",
+      paramLabel = "CHARSET",
+      converter = CharsetConverter.class,
+      description = "The encoding of that file, unless it has a byte order mark (default: UTF-8).")
+  private Charset encoding = UTF_8;
+
+  @Option(
       names = "--idempotency-key",
       paramLabel = "KEY",
-      description = "A repetition with the same key gets the first result.")
+      description =
+          "A repetition with the same key gets the first result. With --from it names the load, in place of the file's name.")
   private @Nullable String key;
 
   @Option(
@@ -98,6 +115,8 @@ final class CallCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     if (timeout < 1) {
       throw new ParameterException(spec.commandLine(), "--timeout must be at least 1");
+    } else if (from != null && (method == null || !argument.isEmpty())) {
+      throw new ParameterException(spec.commandLine(), "--from needs a METHOD, and takes no JSON");
     } else if (key != null) {
       try {
         KeyedCommand.checkKey(key);
@@ -114,6 +133,8 @@ final class CallCommand implements Callable<Integer> {
       ServiceDescription service = found.orElseThrow(lacking);
       if (method == null) {
         list(service);
+      } else if (from != null) {
+        load(proxy, service.find(name).orElseThrow(lacking), from);
       } else {
         invoke(proxy, service.find(name).orElseThrow(lacking));
       }
@@ -176,5 +197,23 @@ final class CallCommand implements Callable<Integer> {
     if (result.length > 0) {
       spec.commandLine().getOut().println(new String(result, UTF_8));
     }
+  }
+
+  private void load(ServiceProxy proxy, ServiceDescription.Operation operation, Path file)
+      throws InterruptedException {
+    String name = operation.name();
+    if (operation.isRead() || operation.argument().isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(), "--from needs a method that takes an argument and is no read");
+    }
+    new TypedLoad(
+            proxy,
+            name,
+            new ArgumentFile(file, encoding, operation.argument().orElseThrow()),
+            key == null ? String.valueOf(file.getFileName()) : key,
+            json -> TypedCalls.command(name, json),
+            spec.commandLine().getOut(),
+            spec.commandLine().getErr())
+        .run();
   }
 }

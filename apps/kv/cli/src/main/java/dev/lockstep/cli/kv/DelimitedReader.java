@@ -1,31 +1,22 @@
 package dev.lockstep.cli.kv;
 
 import dev.lockstep.cli.input.BadRecordException;
+import dev.lockstep.cli.input.CsvText;
 import dev.lockstep.cli.input.InputText;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.apache.commons.csv.CSVException;
-import org.apache.commons.csv.CSVFormat;
-import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
-import org.apache.commons.csv.QuoteMode;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** Reads CSV and TSV. Skips blank rows, the line {@code sep=X} and a header. */
 @NullMarked
 final class DelimitedReader<T> implements RecordReader<T> {
-  private static final Pattern SEP_LINE = Pattern.compile("(?i)\"?sep=(.)\"?[,;\\t]*(?:\\R|\\z)");
-
   private final RecordType<T> type;
   private final char delimiter;
   private final @Nullable Boolean header;
@@ -54,12 +45,6 @@ final class DelimitedReader<T> implements RecordReader<T> {
     return delimiter;
   }
 
-  /** The delimiter that the first line declares, as Excel understands it. */
-  static @Nullable Character declaredDelimiter(String start) {
-    Matcher line = SEP_LINE.matcher(start);
-    return line.lookingAt() && line.group(1).charAt(0) != '"' ? line.group(1).charAt(0) : null;
-  }
-
   String delimiterName() {
     return switch (delimiter) {
       case ',' -> "comma";
@@ -72,18 +57,7 @@ final class DelimitedReader<T> implements RecordReader<T> {
   @Override
   public List<String> read(InputText text, RecordType.Sink<T> sink)
       throws IOException, InterruptedException {
-    Matcher sepLine = SEP_LINE.matcher(text.start());
-    long skippedLines = sepLine.lookingAt() && text.skip(sepLine.end()) > 0 ? 1 : 0;
-    // With these settings an empty cell is null unless it is quoted.
-    CSVParser parser =
-        CSVFormat.RFC4180
-            .builder()
-            .setDelimiter(delimiter)
-            .setIgnoreSurroundingSpaces(Boolean.TRUE.equals(trim))
-            .setQuoteMode(QuoteMode.ALL_NON_NULL)
-            .get()
-            .parse(text);
-    Iterator<CSVRecord> rows = parser.iterator();
+    CsvText rows = new CsvText(text, delimiter, Boolean.TRUE.equals(trim));
     List<String> remarks = new ArrayList<>();
     boolean first = true;
     boolean spaced = trim == null;
@@ -94,9 +68,9 @@ final class DelimitedReader<T> implements RecordReader<T> {
     boolean headed = false;
     UnaryOperator<List<String>> columns = UnaryOperator.identity();
     while (true) {
-      long line = skippedLines + parser.getCurrentLineNumber() + 1;
-      text.beginRecord(line);
-      if (!hasNext(rows, line)) {
+      CSVRecord row = rows.next();
+      long line = rows.line();
+      if (row == null) {
         if (spaced && !first) {
           remarks.add(
               "The space after the first "
@@ -106,7 +80,6 @@ final class DelimitedReader<T> implements RecordReader<T> {
         padded = allEndEmpty || widths.getMin() == widths.getMax();
         return remarks;
       }
-      CSVRecord row = rows.next();
       List<String> cells = cells(row, named);
       for (String cell : cells) {
         text.check(line, cell);
@@ -185,21 +158,6 @@ final class DelimitedReader<T> implements RecordReader<T> {
       return type.fromRow(columns.apply(cells), delimiterName());
     } catch (IllegalArgumentException e) {
       throw new BadRecordException(line, String.valueOf(e.getMessage()));
-    }
-  }
-
-  private static boolean hasNext(Iterator<CSVRecord> rows, long line) throws IOException {
-    try {
-      return rows.hasNext();
-    } catch (UncheckedIOException e) {
-      if (!(e.getCause() instanceof CSVException syntax)) {
-        throw Objects.requireNonNull(e.getCause());
-      }
-      throw new BadRecordException(
-          line,
-          String.valueOf(syntax.getMessage()).contains("EOF")
-              ? "a quote is never closed"
-              : "text follows a closing quote; a quote inside a quoted field must be doubled");
     }
   }
 

@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.lockstep.cli.Text;
 import dev.lockstep.cli.input.BadRecordException;
 import dev.lockstep.cli.input.InputText;
 import java.io.IOException;
@@ -63,11 +62,7 @@ record JsonLinesReader<T>(RecordType<T> type) implements RecordReader<T> {
         }
       }
     } catch (JsonProcessingException e) {
-      throw new BadRecordException(
-          e.getLocation() == null ? line : e.getLocation().getLineNr(),
-          "this is not valid JSON: "
-              + Text.printable(
-                  e.getOriginalMessage().replaceFirst("(?s)\\s*\\([^(]*\\[Source.*", "")));
+      throw BadRecordException.notJson(line, e);
     }
     return List.of();
   }

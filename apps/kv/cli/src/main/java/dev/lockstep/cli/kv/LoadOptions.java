@@ -1,5 +1,7 @@
 package dev.lockstep.cli.kv;
 
+import dev.lockstep.cli.input.CharsetConverter;
+import dev.lockstep.cli.input.CsvText;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -82,7 +84,7 @@ final class LoadOptions {
   }
 
   private List<Character> delimiters(RecordFormat chosen, String start) {
-    Character known = delimiter == null ? DelimitedReader.declaredDelimiter(start) : delimiter;
+    Character known = delimiter == null ? CsvText.declaredDelimiter(start) : delimiter;
     if (known != null) {
       return List.of(known);
     } else if (chosen == RecordFormat.TSV) {
@@ -102,17 +104,6 @@ final class LoadOptions {
         throw new TypeConversionException("give one character other than a quote, or 'tab'");
       }
       return value.charAt(0);
-    }
-  }
-
-  static final class CharsetConverter implements ITypeConverter<Charset> {
-    @Override
-    public Charset convert(String value) {
-      try {
-        return Charset.forName(value);
-      } catch (IllegalArgumentException e) {
-        throw new TypeConversionException("there is no encoding '" + value + "'");
-      }
     }
   }
 }

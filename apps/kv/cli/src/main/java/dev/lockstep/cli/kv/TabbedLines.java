@@ -1,5 +1,6 @@
 package dev.lockstep.cli.kv;
 
+import dev.lockstep.cli.input.CsvText;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -21,7 +22,7 @@ final class TabbedLines {
 
   private TabbedLines(RecordType<?> type, String start) {
     this.type = type;
-    header = DelimitedReader.declaredDelimiter(start) != null;
+    header = CsvText.declaredDelimiter(start) != null;
     // Excel quotes each field that has a comma, and ends lines with CRLF.
     quotedForCommas = start.contains("\r\n");
   }
