@@ -55,10 +55,11 @@ public final class Overload {
 
   /** The steps of one target. */
   public record Curve(String name, List<Step> steps) {
-    /** What remains at the highest load, as a part of the best throughput. */
+    /** What remains at the highest load, as a part of the best, in either kind of loop. */
     public double remaining() {
+      double capacity = steps.get(0).offered / steps.get(0).multiple;
       return steps.get(steps.size() - 1).useful
-          / steps.stream().mapToDouble(Step::useful).max().orElseThrow();
+          / Math.max(capacity, steps.stream().mapToDouble(Step::useful).max().orElseThrow());
     }
   }
 
