@@ -137,7 +137,7 @@ final class CsvArguments {
     for (int i = 0; i < width; i++) {
       Column other = columns.get(i);
       String cell = cells.get(i);
-      if (other != null && cell != null && !cell.isEmpty() && overlap(optional, other.path)) {
+      if (other != null && cell != null && !cell.isBlank() && overlap(optional, other.path)) {
         return false;
       }
     }

@@ -127,7 +127,9 @@ final class TypedLoad {
           return true;
         });
     total = rows;
-    if (!reached[0].equals(stored)) {
+    if (total == 0) {
+      throw new IOException("It has no rows");
+    } else if (!reached[0].equals(stored)) {
       throw new IOException(
           "%d rows were loaded under this name, and the file does not begin with them. To load all of it as new, give it another name with --idempotency-key"
               .formatted(before));

@@ -35,7 +35,7 @@ class ArgumentFileTest {
   @Test
   void cellsGetTheTypesOfTheirFields() throws Exception {
     String text =
-        "\ufeffName; price;open;to.city;to.floor;tags;\r\n007;1.50;TRUE;;;[1];\r\n;;;\r\n\"a;b\";2e2;false;;3;[];\r\n";
+        "\ufeffName; price;open;to.city;to.floor;tags;\r\n007;1.50;TRUE; ; ;[1];\r\n;;;\r\n\"a;b\";2e2;false;;3;[];\r\n";
 
     assertThat(read("a.csv", text, SCHEMA))
         .containsExactly(

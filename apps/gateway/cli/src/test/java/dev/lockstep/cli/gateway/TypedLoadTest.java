@@ -31,6 +31,8 @@ class TypedLoadTest extends GroupTest {
   @Test
   void aLoadStopsAtARefusalAndGoesOnAfterTheCorrection() throws Exception {
     start();
+    write("");
+    assertThat(group.refused(LOAD)).contains("no rows");
     write("1\n10\nx\n");
     assertThat(group.refused(LOAD)).contains("Line 4", "No call was made");
     write("1\n10\n-100\n1000\n");
