@@ -47,6 +47,12 @@ class OperatingGuideTest extends ShellBlocks {
   }
 
   @Test
+  void thePageOnPrivateDataRunsAsItStands() throws Exception {
+    assertThat(run("", Files.readString(Path.of("..", "docs", "program/private-data.md"))))
+        .contains("is restored");
+  }
+
+  @Test
   void theDiversityWalkThroughReplacesAReplica() throws Exception {
     assertThat(run("", ManualPage.read("operate/diversity.md").chapter("Walk-through").text()))
         .contains("is 9.80", "Replica 4 (suse) has replaced replica", "\nhello\n");

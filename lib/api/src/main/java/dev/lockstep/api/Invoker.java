@@ -68,6 +68,11 @@ public interface Invoker {
     return this;
   }
 
+  /** The keys for this client's sealed values. An invoker around another one passes them on. */
+  default Sealer sealer() {
+    return Sealer.NONE;
+  }
+
   /**
    * Whether it passes commands unchanged to a group that is known to understand a {@link
    * KeyedCommand}.

@@ -53,6 +53,11 @@ record KeyedInvoker(Invoker plain, String key, UnaryOperator<byte[]> normalForm)
   }
 
   @Override
+  public Sealer sealer() {
+    return plain.sealer();
+  }
+
+  @Override
   public Invoker onBehalfOf(String user) {
     return new KeyedInvoker(plain.onBehalfOf(user), key, normalForm);
   }

@@ -5,6 +5,7 @@ import dev.lockstep.api.Invoker;
 import dev.lockstep.api.ReplyComparator;
 import dev.lockstep.api.ReplyExtractor;
 import dev.lockstep.api.ReplyListener;
+import dev.lockstep.api.Sealer;
 import dev.lockstep.protocol.client.Lane;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.view.GroupRule;
@@ -65,6 +66,11 @@ public abstract sealed class Caller implements Invoker
    */
   public Caller reportingExceptions() {
     return this;
+  }
+
+  @Override
+  public Sealer sealer() {
+    return proxy().ownSealer();
   }
 
   @Override

@@ -43,6 +43,12 @@ final class OwnAccess {
         view.managers().needed() > 1);
   }
 
+  /** This client's organisation; empty if it has none. */
+  String organisation(View view) {
+    Grants own = in(view).grants;
+    return own == null ? "" : own.enrolment().organisation();
+  }
+
   private Known in(View view) {
     Known now = known;
     if (view.id() > now.view) {

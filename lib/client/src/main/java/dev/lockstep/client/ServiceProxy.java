@@ -6,6 +6,7 @@ import dev.lockstep.api.InvocationException.Outcome;
 import dev.lockstep.api.InvocationTimeoutException;
 import dev.lockstep.api.Need;
 import dev.lockstep.api.PushListener;
+import dev.lockstep.api.Sealer;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClientSettings;
 import dev.lockstep.config.ClusterConfig;
@@ -37,6 +38,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.opentelemetry.api.OpenTelemetry;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -51,6 +53,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -77,6 +80,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
   private final ProxyLoop proxyLoop;
   private final DirectCalls direct;
   private final OwnAccess access;
+  private final Sealer sealer;
   private final ConnectionFaults connectionFaults;
   private final Future<?> reminder;
   private final ClusterConfig cluster;
@@ -114,6 +118,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
     ClusterVerifier verifier = cluster.verifier();
     Bytes presented = credentials.certified().presented(known);
     access = new OwnAccess(credentials.id(), presented, builder.views.newest(view));
+    sealer = builder.sealer != null ? builder.sealer : new RingSealer(this, builder.keyRings);
     Contacts contacts = new Contacts(cluster, known, verifier);
     proxyLoop =
         new ProxyLoop(
@@ -205,9 +210,9 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
    * with the folder's settings. It follows changes of the group and notes them for the next start.
    */
   public static Builder builder(ClientDirectory directory) {
-    return builder(directory.cluster(), directory.credentials())
-        .settings(directory.settings())
-        .views(directory.views());
+    Builder builder = builder(directory.cluster(), directory.credentials());
+    builder.keyRings = directory.clusterFile().toAbsolutePath().getParent();
+    return builder.settings(directory.settings()).views(directory.views());
   }
 
   /** Settings of a proxy. Not thread-safe. */
@@ -221,6 +226,8 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
     private InstantSource clock = InstantSource.system();
     private MeterRegistry meters;
     private OpenTelemetry telemetry;
+    private Path keyRings;
+    private Sealer sealer;
 
     private Builder(ClusterConfig cluster, ClientCredentials credentials) {
       this.cluster = Objects.requireNonNull(cluster, "cluster");
@@ -284,6 +291,12 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
       return this;
     }
 
+    /** Seals values with this, in place of the key ring beside {@code cluster.yaml}. */
+    public Builder sealer(Sealer other) {
+      sealer = Objects.requireNonNull(other, "other");
+      return this;
+    }
+
     /** Makes the proxy, which begins to connect. */
     public ServiceProxy build() {
       return new ServiceProxy(this);
@@ -308,6 +321,26 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
   /** The longest operation that the group accepts: {@code limits.request-bytes}. */
   public int maxOperationBytes() {
     return loop().group().view().limits().requestBytes();
+  }
+
+  /**
+   * The view in force, for which it asks the group. In a callback it is the {@link #view}.
+   *
+   * @throws InvocationException if too few replicas answer in time
+   */
+  public View currentView() {
+    if (proxyLoop.loop().inEventLoop() || view().managers().needed() == 0) {
+      return view();
+    }
+    try {
+      int seconds = (int) Math.max(1, TimeUnit.MICROSECONDS.toSeconds(callTimeoutMicros));
+      return new GroupManager(cluster, this, List.of()).refresh(seconds);
+    } catch (TimeoutException e) {
+      throw new InvocationTimeoutException(Outcome.NOT_EXECUTED, e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InvocationException(Outcome.NOT_EXECUTED, "interrupted");
+    }
   }
 
   /** The newest view that was proved to this client. */
@@ -433,6 +466,10 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
     if (refusal != null) {
       throw Objects.requireNonNull(access.refusalIn(refusal));
     }
+  }
+
+  Sealer ownSealer() {
+    return sealer;
   }
 
   OwnAccess access() {

@@ -60,9 +60,10 @@ final class AccessSection {
               each.parsed("expires", AccessSection::micros)));
       each.end();
     }
+    Bytes sealingKey = Owner.sealingKeyIn(section);
     section.end();
     List<Integer> ids = replicas.stream().map(Integer::valueOf).toList();
-    return section.checked(() -> new Organisation(name, authorities, ids, roles));
+    return section.checked(() -> new Organisation(name, authorities, ids, roles, sealingKey));
   }
 
   private static Bytes key(String base64) {
@@ -98,6 +99,9 @@ final class AccessSection {
                 .formatted(
                     Base64.getEncoder().encodeToString(authority.key().array()),
                     Instant.EPOCH.plus(authority.endMicros(), ChronoUnit.MICROS)));
+      }
+      if (each.sealingKey().length() > 0) {
+        out.append("      ").append(Owner.sealingKeyLine(each.sealingKey()));
       }
     }
     out.append("  rules:").append(endOfLine(access.rules()));

@@ -562,6 +562,16 @@ public record ClusterConfig(
       return this;
     }
 
+    /** Gives an {@link #organisation} the sealing key of its owner, unless it has one. */
+    public Builder sealingKeyOf(Owner owner) {
+      organisations.replaceAll(
+          each ->
+              each.name().equals(owner.name()) && each.sealingKey().length() == 0
+                  ? each.withSealingKey(owner.sealingKey())
+                  : each);
+      return this;
+    }
+
     /** Adds access rules to those of the built-in roles. */
     public Builder accessRules(List<AccessRule> more) {
       rules.addAll(more);

@@ -149,8 +149,9 @@ final class ClusterFile {
       String name = isNamed ? replica.text(Owner.ORGANISATION) : null;
       X509Certificate authority =
           isNamed ? replica.parsed(Owner.AUTHORITY, Pem::certificate) : null;
+      Bytes sealingKey = Owner.sealingKeyIn(replica);
       Member member = member(replica);
-      owners.add(replica.checked(() -> new Owner(member, key, name, authority)));
+      owners.add(replica.checked(() -> new Owner(member, key, name, authority, sealingKey)));
     }
     top.end();
     return owners;

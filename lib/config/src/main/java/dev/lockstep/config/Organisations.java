@@ -110,6 +110,9 @@ public final class Organisations {
       owner = access.ownerOf(base.members().get(0).replica());
     } else if (newcomer != null) {
       Organisation named = named(access, newcomer.name());
+      if (named.sealingKey().length() == 0) {
+        named = named.withSealingKey(newcomer.sealingKey());
+      }
       owner = Optional.of(newcomer.authority() == null ? named : with(named, newcomer.authority()));
     } else {
       // A successor that was made here takes over the manager key of the member that it replaces.

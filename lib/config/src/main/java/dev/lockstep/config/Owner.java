@@ -17,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,15 +33,18 @@ import org.jspecify.annotations.Nullable;
  * @param managerKey null in a file of an earlier release
  * @param organisation null in such a file too, and in one without a manager key
  * @param authority certifies the organisation's clients
+ * @param sealingKey that of the organisation's {@link KeyRing}; or empty
  */
 @NullMarked
 public record Owner(
     ClusterConfig.Member replica,
     @Nullable Bytes managerKey,
     @Nullable String organisation,
-    @Nullable X509Certificate authority) {
+    @Nullable X509Certificate authority,
+    Bytes sealingKey) {
   static final String ORGANISATION = "organisation";
   static final String AUTHORITY = "authority";
+  private static final String SEALING_KEY = "sealing-key";
   static final String MANAGER_KEY = "manager-key";
 
   /** Refuses a name or a key that no view could hold. */
@@ -55,7 +59,7 @@ public record Owner(
 
   /** One that names no organisation. */
   public Owner(ClusterConfig.Member replica, @Nullable Bytes managerKey) {
-    this(replica, managerKey, null, null);
+    this(replica, managerKey, null, null, Bytes.EMPTY);
   }
 
   /** The name of the organisation of an owner that has chosen none. */
@@ -99,6 +103,26 @@ public record Owner(
                 AUTHORITY,
                 Pem.text(authority.certificate()).indent(6)),
         StandardOpenOption.APPEND);
+  }
+
+  /** Gives the organisation a new sealing key in its ring, and adds that to the public file. */
+  public static void generateSealingKey(KeyRing ring, Path publicFile) throws IOException {
+    Files.writeString(
+        publicFile, "    " + sealingKeyLine(ring.newSealingKey()), StandardOpenOption.APPEND);
+  }
+
+  static String sealingKeyLine(Bytes key) {
+    return "%s: \"%s\"\n".formatted(SEALING_KEY, HexFormat.of().formatHex(key.array()));
+  }
+
+  static Bytes sealingKeyIn(Section section) throws IOException {
+    if (!section.has(SEALING_KEY)) {
+      return Bytes.EMPTY;
+    }
+    String digits = section.unwrapped(SEALING_KEY);
+    section.require(
+        digits.matches("\\p{XDigit}{64}"), SEALING_KEY, digits, "64 hexadecimal digits");
+    return new Bytes(HexFormat.of().parseHex(digits));
   }
 
   /**

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +71,14 @@ final class CanonicalJson {
    * Reads the bytes from an offset on, or throws {@link Mismatch}. No text at all counts as null.
    */
   static Object read(byte[] bytes, int from, Codec codec, int version) {
+    return read(bytes, from, codec, version, null);
+  }
+
+  /** The same for an argument, whose sealed values must be by this organisation. */
+  static Object read(
+      byte[] bytes, int from, Codec codec, int version, @Nullable Supplier<String> author) {
     JsonReader in = new JsonReader(bytes, from);
+    in.expectAuthor(author);
     try {
       Object value = codec.read(in, version);
       in.requireEnd();
@@ -109,7 +117,7 @@ final class CanonicalJson {
     return kind == JsonReader.Kind.STRING ? quoted(in.scalar()) : in.scalar();
   }
 
-  private static String quoted(String text) {
+  static String quoted(String text) {
     StringBuilder out = new StringBuilder();
     quote(text, out);
     return out.toString();

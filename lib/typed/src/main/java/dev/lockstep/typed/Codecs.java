@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
 final class Codecs {
   private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,63}");
   private static final Set<Class<?>> CONTAINERS =
-      Set.of(List.class, Set.class, SortedSet.class, Map.class, Optional.class);
+      Set.of(List.class, Set.class, SortedSet.class, Map.class, Optional.class, Sealed.class);
 
   private Codecs() {}
 
@@ -78,6 +78,12 @@ final class Codecs {
         throw refusal(type, where, "has two empty values, but JSON has one; use one Optional");
       }
       return new ContainerCodec.OfOptional(first);
+    } else if (raw == Sealed.class) {
+      if (first instanceof ContainerCodec.OfOptional
+          || SealedValueCodec.occursIn(first.schema(Codec.CLIENT))) {
+        throw refusal(type, where, "holds an Optional or another sealed value; put that outside");
+      }
+      return new SealedValueCodec(first, type.title());
     } else if (raw == Map.class) {
       if (first instanceof WordCodec keys) {
         return new MapCodec(keys, type.arguments().get(0).raw() == String.class, arguments.get(1));

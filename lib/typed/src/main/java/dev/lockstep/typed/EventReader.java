@@ -51,9 +51,12 @@ public final class EventReader<E> {
 
   private final String log;
   private final Function<String, E> decoder;
+  private final SealedCalls sealing;
   private final Invoker invoker;
 
-  private EventReader(String log, Function<String, E> decoder, Invoker invoker) {
+  private EventReader(
+      String log, Function<String, E> decoder, SealedCalls sealing, Invoker invoker) {
+    this.sealing = sealing;
     this.log = Codecs.checkedName(log);
     this.decoder = decoder;
     this.invoker = invoker;
@@ -62,12 +65,18 @@ public final class EventReader<E> {
   /** A reader that calls through a {@code ServiceProxy}, which stays the caller's to close. */
   public static <E> EventReader<E> of(String log, Class<E> type, Invoker invoker) {
     Codec codec = Codecs.of(type, "the event log '" + log + "'");
-    return new EventReader<>(log, json -> type.cast(decode(json, codec)), invoker);
+    return new EventReader<>(
+        log, json -> type.cast(decode(json, codec)), SealedCalls.of(codec), invoker);
   }
 
   /** A reader that leaves each event as one line of JSON, for programs that pass it on. */
   public static EventReader<String> ofJson(String log, Invoker invoker) {
-    return new EventReader<>(log, json -> json, invoker);
+    return ofJson(new ServiceDescription.Log(log, "{}"), invoker);
+  }
+
+  /** The same with the log's description, by which it opens the {@link Sealed} values. */
+  public static EventReader<String> ofJson(ServiceDescription.Log log, Invoker invoker) {
+    return new EventReader<>(log.name(), json -> json, SealedCalls.of(log), invoker);
   }
 
   private static Object decode(String json, Codec codec) {
@@ -91,14 +100,17 @@ public final class EventReader<E> {
     byte[] command =
         CanonicalJson.write(
             EventLogs.READ + " ", EventLogs.QUERY, new EventLogs.Query(log, after, limit), 1);
-    return TypedCalls.result(invoker.invokeUnorderedAsync(command))
-        .thenApply(lines -> new String(lines, UTF_8).lines().map(this::event).toList());
+    return sealing.opening(
+        TypedCalls.result(invoker.invokeUnorderedAsync(command)),
+        lines -> new String(lines, UTF_8).lines().map(this::event).toList());
   }
 
   private Event<E> event(String line) {
     int space = line.indexOf(' ');
     return new Event<>(
-        Long.parseLong(line, 0, space, 10), decoder.apply(line.substring(space + 1)));
+        Long.parseLong(line, 0, space, 10),
+        decoder.apply(
+            new String(sealing.open(line.substring(space + 1).getBytes(UTF_8), invoker), UTF_8)));
   }
 
   /**

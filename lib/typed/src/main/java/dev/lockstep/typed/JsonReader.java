@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Arrays;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads JSON from bytes in place, and throws {@link Mismatch} at a fault. What it accepts decides
@@ -26,6 +28,7 @@ final class JsonReader {
 
   private final byte[] bytes;
   private int at;
+  private @Nullable Supplier<String> author;
 
   /** Checks that all bytes from the offset on are UTF-8, and skips a byte order mark. */
   JsonReader(byte[] bytes, int from) {
@@ -43,6 +46,24 @@ final class JsonReader {
       }
       at += text.charAt(0) == 0xfeff ? 3 : 0;
     }
+  }
+
+  /** Makes it refuse the sealed values of any other organisation. */
+  void expectAuthor(@Nullable Supplier<String> organisation) {
+    author = organisation;
+  }
+
+  void requireAuthor(String organisation) {
+    if (author != null && !author.get().equals(organisation)) {
+      throw new Mismatch("was sealed by another organisation than the caller's");
+    }
+  }
+
+  /** Passes the next value, and returns its bytes. */
+  byte[] raw() {
+    int start = at;
+    skip();
+    return Arrays.copyOfRange(bytes, start, at);
   }
 
   int position() {

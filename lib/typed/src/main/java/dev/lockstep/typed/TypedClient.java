@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.lockstep.api.CommandThrewException;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.Invoker;
+import dev.lockstep.api.KeyedCommand;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
@@ -37,9 +40,18 @@ public final class TypedClient<T> {
 
   private final Class<T> api;
   private final Map<String, TypedMethod> methods;
+  private final Map<String, SealedCalls> sealing;
   private final Invoker invoker;
+  private final @Nullable String key;
 
-  private TypedClient(Class<T> api, Map<String, TypedMethod> methods, Invoker invoker) {
+  private TypedClient(
+      Class<T> api,
+      Map<String, TypedMethod> methods,
+      Map<String, SealedCalls> sealing,
+      Invoker invoker,
+      @Nullable String key) {
+    this.sealing = sealing;
+    this.key = key;
     this.api = api;
     this.methods = methods;
     this.invoker = invoker;
@@ -50,12 +62,31 @@ public final class TypedClient<T> {
    * caller's to close.
    */
   public static <T> TypedClient<T> of(Class<T> api, Invoker invoker) {
-    return new TypedClient<>(api, TypedMethod.allOf(api), invoker);
+    return new TypedClient<>(api, TypedMethod.allOf(api), new ConcurrentHashMap<>(), invoker, null);
   }
 
   /** A client for one command; see {@link Invoker#withIdempotencyKey}. */
   public TypedClient<T> withIdempotencyKey(String key) {
-    return new TypedClient<>(api, methods, invoker.withIdempotencyKey(key, TypedCalls::normalForm));
+    KeyedCommand.checkKey(key);
+    return new TypedClient<>(api, methods, sealing, invoker, key);
+  }
+
+  private SealedCalls sealingOf(Call call) {
+    return sealing.computeIfAbsent(
+        call.method.method().getName(),
+        name -> SealedCalls.of(call.method.operation(Codec.CLIENT)));
+  }
+
+  private Invoker invokerOf(Call call) {
+    String given = key;
+    return given == null
+        ? invoker
+        : invoker.withIdempotencyKey(
+            given, sent -> sealingOf(call).normalForm(call.command, given, invoker));
+  }
+
+  private byte[] sealed(Call call) {
+    return sealingOf(call).seal(call.command, invoker);
   }
 
   /** The service, whose methods wait for their results. */
@@ -67,8 +98,8 @@ public final class TypedClient<T> {
                 call,
                 TypedCalls.result(
                     call.method.isRead()
-                        ? invoker.invokeUnordered(call.command)
-                        : invoker.invokeOrdered(call.command)));
+                        ? invokerOf(call).invokeUnordered(sealed(call))
+                        : invokerOf(call).invokeOrdered(sealed(call))));
           } catch (CommandThrewException e) {
             throw TypedCalls.threw();
           }
@@ -90,7 +121,7 @@ public final class TypedClient<T> {
       throw new IllegalArgumentException(
           "return the method's result untouched, and use thenApply on the future");
     }
-    return send(only).thenApply(json -> (R) result(only, json));
+    return sealingOf(only).opening(send(only), json -> (R) result(only, json));
   }
 
   /** As {@link #callAsync}, for a void method. */
@@ -128,16 +159,22 @@ public final class TypedClient<T> {
   }
 
   private CompletableFuture<byte[]> send(Call call) {
-    return TypedCalls.result(
-        call.method.isRead()
-            ? invoker.invokeUnorderedAsync(call.command)
-            : invoker.invokeOrderedAsync(call.command));
+    try {
+      return TypedCalls.result(
+          call.method.isRead()
+              ? invokerOf(call).invokeUnorderedAsync(sealed(call))
+              : invokerOf(call).invokeOrderedAsync(sealed(call)));
+    } catch (InvocationException | RefusedException notSealed) {
+      return CompletableFuture.failedFuture(new CompletionException(notSealed));
+    }
   }
 
-  private static @Nullable Object result(Call call, byte[] json) {
+  private @Nullable Object result(Call call, byte[] json) {
     Codec codec = call.method.result();
     try {
-      return codec == null ? null : CanonicalJson.read(json, 0, codec, Codec.CLIENT);
+      return codec == null
+          ? null
+          : CanonicalJson.read(sealingOf(call).open(json, invoker), 0, codec, Codec.CLIENT);
     } catch (Mismatch | RefusedException e) {
       throw new InvocationException(
           InvocationException.Outcome.EXECUTED,

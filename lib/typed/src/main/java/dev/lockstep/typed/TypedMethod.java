@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -116,10 +117,11 @@ record TypedMethod(
   }
 
   /** Executes a command whose argument starts at the offset, and returns the reply. */
-  byte[] call(Object service, byte[] command, int from, int version) {
+  byte[] call(
+      Object service, byte[] command, int from, int version, Supplier<String> organisation) {
     Object given;
     try {
-      given = CanonicalJson.read(command, from, argument, version);
+      given = CanonicalJson.read(command, from, argument, version, organisation);
     } catch (Mismatch e) {
       throw new RefusedException(RefusedException.INVALID_ARGUMENT, e.sentence("the argument"));
     }

@@ -35,6 +35,7 @@ import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +80,7 @@ public abstract class TypedService extends StoredService
   private final EventLogs logs;
   private final StoreQuota quota;
   private final ServiceMeters meters;
+  private final Supplier<String> callersOrganisation;
   private int newestVersion;
 
   /**
@@ -92,6 +94,7 @@ public abstract class TypedService extends StoredService
     checkClass(getClass(), api);
     scope = new Scope(host.store());
     meters = host.meters();
+    callersOrganisation = () -> scope.enrolment().organisation();
     timers = new TimerFiring(scope);
     logs = new EventLogs(this, scope);
     quota = new StoreQuota(scope.store, QUOTA_FORMAT, ExecutionRule.TYPED_QUOTA);
@@ -341,7 +344,7 @@ public abstract class TypedService extends StoredService
         throw new RefusedException("forbidden", "this client lacks " + method.need());
       } else if (method.isRead()) {
         context.markAsRead();
-        return method.call(this, command, from, version);
+        return method.call(this, command, from, version, callersOrganisation);
       }
       if (step != null) {
         step.requireTurn(scope.store, context.client());
@@ -354,7 +357,7 @@ public abstract class TypedService extends StoredService
           () -> {
             long before = scope.bytesWithoutNewShapes();
             scope.writing(Shapes.METHODS);
-            byte[] reply = method.call(this, command, from, version);
+            byte[] reply = method.call(this, command, from, version, callersOrganisation);
             if (step != null) {
               step.take(scope.store, context.client());
             }

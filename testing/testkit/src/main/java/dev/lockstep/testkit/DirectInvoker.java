@@ -7,6 +7,7 @@ import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
+import dev.lockstep.api.Sealer;
 import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.api.TimedService;
 import dev.lockstep.api.TimerFailure;
@@ -72,6 +73,11 @@ record DirectInvoker(
     MessageContext context = contexts.unordered(client);
     requireRights(operation, context, CallKind.UNORDERED);
     return Objects.requireNonNullElse(service.executeUnordered(operation, context), new byte[0]);
+  }
+
+  @Override
+  public Sealer sealer() {
+    return contexts.sealerOf(client);
   }
 
   private void requireRights(byte[] operation, MessageContext context, CallKind kind) {

@@ -4,6 +4,7 @@ import dev.lockstep.api.Executable;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.RequestVerifier;
+import dev.lockstep.api.Sealer;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.client.GroupManager;
 import dev.lockstep.client.ServiceProxy;
@@ -12,6 +13,7 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Contact;
 import dev.lockstep.config.Durability;
+import dev.lockstep.config.Organisations;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.crypto.ClientAuthority;
@@ -22,6 +24,7 @@ import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.replica.ReplicaConfig;
 import dev.lockstep.protocol.view.Access;
 import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.Organisation;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.DiskVoteFiles;
 import dev.lockstep.replica.ServiceReplica;
@@ -71,6 +74,7 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
   private final List<ServiceReplica> replicas = new ArrayList<>();
   private final Map<Integer, S> services = new HashMap<>();
   private final List<ServiceProxy> proxies = new ArrayList<>();
+  private final TestSeals seals = new TestSeals();
   private ClusterConfig config;
   private ServiceProxy first;
   private GroupManager manager;
@@ -399,6 +403,7 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
     ServiceProxy proxy =
         ServiceProxy.builder(config, newCredentials())
             .settings(clientSettings)
+            .sealer(sealerOf(keys.authority()))
             .clock(clock)
             .build();
     proxies.add(proxy);
@@ -417,9 +422,17 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
   ServiceProxy enrol(ClientAuthority authority, String name, Duration life, String... roles) {
     ClientCredentials credentials =
         authority.issue(config.clusterDigest(), name, life, List.of(roles));
-    ServiceProxy proxy = ServiceProxy.builder(config, credentials).clock(clock).build();
+    ServiceProxy proxy =
+        ServiceProxy.builder(config, credentials).sealer(sealerOf(authority)).clock(clock).build();
     proxies.add(proxy);
     return proxy;
+  }
+
+  private Sealer sealerOf(ClientAuthority authority) {
+    return seals.of(
+        Organisations.of(config.view(), authority.certificate())
+            .map(Organisation::name)
+            .orElse(""));
   }
 
   /** Credentials of a client with the role {@code admin}. */

@@ -7,6 +7,7 @@ import dev.lockstep.api.Invoker;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.MessageContext.BatchContext;
 import dev.lockstep.api.Replier;
+import dev.lockstep.api.Sealer;
 import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.api.VersionedService;
 import dev.lockstep.config.AccessPolicy;
@@ -43,6 +44,7 @@ public final class TestContexts {
   private BatchContext last = new BatchContext(0, 0, 0, 0, 0).withRulesVersion(RulesVersion.NEWEST);
   private long sequence;
   private final Map<UUID, Grants> enrolled = new HashMap<>();
+  private final TestSeals seals = new TestSeals();
 
   /** With a {@link TestClock} that nobody advances. */
   public TestContexts() {
@@ -82,6 +84,18 @@ public final class TestContexts {
         client,
         new AccessPolicy(new Access(List.of(), Access.BUILT_IN), List.of()).grants(id, enrolment));
     return client;
+  }
+
+  /**
+   * Does what {@code lockstep erase} does: the values that were sealed for a subject stay closed.
+   */
+  public void erase(String organisation, String subject) {
+    seals.erase(organisation, subject);
+  }
+
+  Sealer sealerOf(UUID client) {
+    Grants caller = enrolled.get(client);
+    return seals.of(caller == null ? "" : caller.enrolment().organisation());
   }
 
   /** Calls a service directly as an {@linkplain #enrol enrolled} client, and drops its pushes. */

@@ -188,6 +188,7 @@ public final class InitOptions extends PlacementOptions {
                 own.stream().map(Owner::authority).filter(Objects::nonNull).toList(),
                 own.stream().map(each -> each.replica().id()).toList(),
                 rolesOf(name)));
+    owners.forEach(builder::sealingKeyOf);
     Set<String> names = new TreeSet<>(byName.keySet());
     if (owners.stream().map(Owner::authority).noneMatch(here::contains)) {
       builder.organisation(

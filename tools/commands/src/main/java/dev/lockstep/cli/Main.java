@@ -21,6 +21,8 @@ import dev.lockstep.cli.health.MayStopCommand;
 import dev.lockstep.cli.keys.ClientAuthorityCommand;
 import dev.lockstep.cli.keys.ClientCertCommand;
 import dev.lockstep.cli.keys.ClientRevokeCommand;
+import dev.lockstep.cli.keys.EraseCommand;
+import dev.lockstep.cli.keys.KeyringCommand;
 import dev.lockstep.cli.keys.ManagerKeygenCommand;
 import dev.lockstep.cli.keys.PassphraseCommand;
 import dev.lockstep.cli.keys.ReplicaKeygenCommand;
@@ -84,6 +86,8 @@ public final class Main implements Runnable {
           ClientCertCommand.class,
           ClientRevokeCommand.class,
           ClientAuthorityCommand.class,
+          KeyringCommand.class,
+          EraseCommand.class,
           GrantCommand.class,
           OrganisationCommand.class,
           ProposalsCommand.class,

@@ -129,7 +129,7 @@ final class Dispatcher {
 
   private static byte[] meaning(Route route, String key, String head, Request call) {
     byte[] plain =
-        route.spec.keyedBy == null ? join(head, call.body()) : route.spec.keyedBy.apply(call);
+        route.spec.keyedBy == null ? join(head, call.body()) : route.spec.keyedBy.apply(call, key);
     // With the key in it, the hash does not show that two requests have the same body.
     return route.spec.keyedHash == null ? plain : route.spec.keyedHash.apply(join(key, plain));
   }

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.lockstep.api.Invoker;
 import dev.lockstep.api.KeyedCommand;
+import dev.lockstep.api.Sealer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -72,6 +73,11 @@ final class KeyedRequest {
         } catch (CompletionException e) {
           throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
+      }
+
+      @Override
+      public Sealer sealer() {
+        return group.sealer();
       }
 
       @Override

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
@@ -130,7 +131,7 @@ public final class Route {
     @Nullable Content body;
     @Nullable Content reply;
     @Nullable Family family;
-    @Nullable Function<Request, byte[]> keyedBy;
+    @Nullable BiFunction<Request, String, byte[]> keyedBy;
     @Nullable UnaryOperator<byte[]> keyedHash;
     boolean isReadOnly;
     boolean isOpen;
@@ -215,6 +216,11 @@ public final class Route {
      * headers and body. If it is the route's only command, a Java client can repeat that too.
      */
     public Builder keyedBy(Function<Request, byte[]> meaning) {
+      return keyedBy((request, key) -> meaning.apply(request));
+    }
+
+    /** The same for a meaning that depends on the key. */
+    public Builder keyedBy(BiFunction<Request, String, byte[]> meaning) {
       keyedBy = meaning;
       return this;
     }

@@ -45,8 +45,15 @@ public final class AccessText {
                       "organisation %s: authority %s until %s"
                           .formatted(
                               each.name(), Organisations.identity(own), time(own.endMicros()))));
+      if (each.sealingKey().length() > 0) {
+        lines.add("organisation %s: sealing key %s".formatted(each.name(), sealingKey(each)));
+      }
     }
     return lines;
+  }
+
+  private static String sealingKey(Organisation organisation) {
+    return HexFormat.of().formatHex(organisation.sealingKey().array());
   }
 
   public static List<String> rules(Access access) {
@@ -61,13 +68,18 @@ public final class AccessText {
             .map(
                 each ->
                     Json.fields(
-                        "name", each.name(),
-                        "replicas", each.replicas(),
-                        "roles", each.roles(),
+                        "name",
+                        each.name(),
+                        "replicas",
+                        each.replicas(),
+                        "roles",
+                        each.roles(),
+                        "sealingKey",
+                        sealingKey(each),
                         "authorities",
-                            each.authorities().stream()
-                                .map(own -> Organisations.identity(own).toString())
-                                .toList()))
+                        each.authorities().stream()
+                            .map(own -> Organisations.identity(own).toString())
+                            .toList()))
             .toList(),
         "rules",
         access.rules().stream()

@@ -5,6 +5,7 @@ import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.RulesOption;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Durability;
+import dev.lockstep.config.KeyRing;
 import dev.lockstep.config.Owner;
 import dev.lockstep.config.ReleaseMark;
 import dev.lockstep.protocol.view.Names;
@@ -114,6 +115,11 @@ public final class ReplicaKeygenCommand implements Callable<Integer> {
     if (!withoutManagerKey) {
       Owner.generateKeys(directory, id, name, made);
     }
+    KeyRing ring = KeyRing.of(directory, name);
+    boolean makesRing = organisation != null && !ring.exists();
+    if (makesRing) {
+      Owner.generateSealingKey(ring, made);
+    }
     ReleaseMark.addTo(made.getParent(), RulesVersion.NEWEST);
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
@@ -124,6 +130,11 @@ public final class ReplicaKeygenCommand implements Callable<Integer> {
       out.printf(
           "Your manager key and client authority are in %s/. They count in a group made with '--managers members'.%n",
           managerFolder);
+    }
+    if (makesRing) {
+      out.printf(
+          "The key ring for sealed values is %s/. Back it up with 'lockstep keyring backup'.%n",
+          ring.folder());
     }
     out.flush();
     return 0;

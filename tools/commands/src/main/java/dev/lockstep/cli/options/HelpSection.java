@@ -20,7 +20,7 @@ public enum HelpSection {
   ACCESS("Organisations and access", "grant organisation proposals approve withdraw"),
   KEYS(
       "Keys and certificates",
-      "client-cert client-revoke client-authority replica-keygen replica-tls-key manager-keygen passphrase trust"),
+      "client-cert client-revoke client-authority replica-keygen replica-tls-key manager-keygen passphrase trust keyring erase"),
   /** Also takes every command that no section names. */
   APPLICATIONS("Clients and applications", "call gateway console kv map"),
   MEASURE("Measure and test", "bench compare timeline torture soak sim plan lab");

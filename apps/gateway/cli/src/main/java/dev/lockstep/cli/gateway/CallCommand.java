@@ -18,6 +18,7 @@ import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.typed.RefusedException;
+import dev.lockstep.typed.SealedCalls;
 import dev.lockstep.typed.ServiceDescription;
 import dev.lockstep.typed.TypedCalls;
 import java.io.IOException;
@@ -190,12 +191,18 @@ final class CallCommand implements Callable<Integer> {
       throw new IOException(
           "the argument is too long: this group's commands have at most " + most + " bytes");
     }
-    Invoker invoker = key == null ? proxy : proxy.withIdempotencyKey(key, TypedCalls::normalForm);
+    SealedCalls sealing = SealedCalls.of(operation);
+    byte[] sent = sealing.seal(command, proxy);
+    String given = key;
+    Invoker invoker =
+        given == null
+            ? proxy
+            : proxy.withIdempotencyKey(given, any -> sealing.normalForm(command, given, proxy));
     byte[] result =
         TypedCalls.result(
-            operation.isRead() ? invoker.invokeUnordered(command) : invoker.invokeOrdered(command));
+            operation.isRead() ? invoker.invokeUnordered(sent) : invoker.invokeOrdered(sent));
     if (result.length > 0) {
-      spec.commandLine().getOut().println(new String(result, UTF_8));
+      spec.commandLine().getOut().println(new String(sealing.open(result, proxy), UTF_8));
     }
   }
 

@@ -100,7 +100,7 @@ final class EventRoutes {
   }
 
   private EventReader<String> reader(ServiceDescription.Log log, Request request) {
-    return EventReader.ofJson(log.name(), request.calls(proxy));
+    return EventReader.ofJson(log, request.calls(proxy));
   }
 
   private static Response page(List<Event<String>> events) {

@@ -1,17 +1,21 @@
 package dev.lockstep.apps.gateway;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.lockstep.api.Invoker;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.http.Problem;
 import dev.lockstep.http.Response;
 import dev.lockstep.http.Route;
 import dev.lockstep.typed.RefusedException;
+import dev.lockstep.typed.SealedCalls;
 import dev.lockstep.typed.ServiceDescription;
 import dev.lockstep.typed.TypedCalls;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -64,17 +68,24 @@ public final class TypedRoutes {
             method.isRead() ? "A read of the service." : "A command of the service.");
     argument.schema().ifPresent(route::acceptsJson);
     method.result().map(TypedRoutes::resultSchema).ifPresent(route::returnsJson);
+    SealedCalls sealing = SealedCalls.of(method);
     return (method.isRead() ? route.readOnly() : route)
-        .keyedBy(request -> TypedCalls.normalForm(argument.command(request.body())))
+        .keyedBy((request, key) -> sealing.normalForm(argument.command(request.body()), key, proxy))
         .async(
             request -> {
-              byte[] command = argument.command(request.body());
+              byte[] plain = argument.command(request.body());
               Invoker calls = request.calls(proxy);
-              return TypedCalls.result(
-                      method.isRead()
-                          ? calls.invokeUnorderedAsync(command)
-                          : calls.invokeOrderedAsync(command))
-                  .thenApply(TypedRoutes::response);
+              CompletableFuture<byte[]> reply =
+                  (sealing.seals()
+                          ? CompletableFuture.supplyAsync(() -> sealing.seal(plain, proxy))
+                          : completedFuture(plain))
+                      .thenCompose(
+                          command ->
+                              method.isRead()
+                                  ? calls.invokeUnorderedAsync(command)
+                                  : calls.invokeOrderedAsync(command));
+              return sealing.opening(
+                  TypedCalls.result(reply), json -> response(sealing.open(json, proxy)));
             });
   }
 

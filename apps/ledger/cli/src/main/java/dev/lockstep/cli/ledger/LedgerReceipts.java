@@ -1,6 +1,7 @@
 package dev.lockstep.cli.ledger;
 
 import dev.lockstep.api.Invoker;
+import dev.lockstep.api.Sealer;
 import dev.lockstep.apps.ledger.LedgerClient;
 import dev.lockstep.cli.cluster.Receipts;
 import dev.lockstep.client.ServiceProxy;
@@ -27,6 +28,11 @@ final class LedgerReceipts implements Receipts {
   private byte[] noted(LedgerClient.Recorded recorded) {
     lastIndex = recorded.index();
     return recorded.result().array();
+  }
+
+  @Override
+  public Sealer sealer() {
+    return proxy.sealer();
   }
 
   @Override

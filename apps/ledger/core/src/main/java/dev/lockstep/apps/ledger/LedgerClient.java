@@ -2,6 +2,7 @@ package dev.lockstep.apps.ledger;
 
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.Invoker;
+import dev.lockstep.api.Sealer;
 import dev.lockstep.api.ServiceWrapper;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.Trust;
@@ -349,6 +350,11 @@ public final class LedgerClient implements Invoker {
   @Override
   public byte[] invokeUnordered(byte[] operation) {
     return result(calls.invokeUnordered(Operation.CALL.with(operation)));
+  }
+
+  @Override
+  public Sealer sealer() {
+    return proxy.sealer();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.lockstep.apps.secret;
 
+import dev.lockstep.crypto.Hpke;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;

@@ -1,6 +1,7 @@
 package dev.lockstep.apps.secret;
 
 import dev.lockstep.api.ServiceHost;
+import dev.lockstep.crypto.Hpke;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.services.command.RefusedException;
 import java.io.IOException;

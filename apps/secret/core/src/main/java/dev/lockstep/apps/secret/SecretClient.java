@@ -4,6 +4,7 @@ import dev.lockstep.api.Invoker;
 import dev.lockstep.apps.secret.SecretException.Reason;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.Generations;
+import dev.lockstep.crypto.Hpke;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.View;

@@ -11,6 +11,7 @@ import dev.lockstep.api.ServiceHealth;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.VersionedService;
 import dev.lockstep.apps.secret.SecretException.Reason;
+import dev.lockstep.crypto.Hpke;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;

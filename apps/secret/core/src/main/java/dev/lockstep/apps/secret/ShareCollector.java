@@ -2,6 +2,7 @@ package dev.lockstep.apps.secret;
 
 import dev.lockstep.apps.secret.SecretException.Reason;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.crypto.Hpke;
 import dev.lockstep.protocol.view.View;
 import java.time.Duration;
 import java.util.Arrays;

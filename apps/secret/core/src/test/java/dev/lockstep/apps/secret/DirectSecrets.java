@@ -3,6 +3,7 @@ package dev.lockstep.apps.secret;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.api.ServiceHost;
+import dev.lockstep.crypto.Hpke;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.Remote;
 import dev.lockstep.testkit.TestContexts;

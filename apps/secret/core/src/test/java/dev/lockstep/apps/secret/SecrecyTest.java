@@ -14,6 +14,7 @@ import dev.lockstep.api.Snapshot;
 import dev.lockstep.apps.secret.SecretException.Reason;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ManagerApprovals;
+import dev.lockstep.crypto.Hpke;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.Remote;

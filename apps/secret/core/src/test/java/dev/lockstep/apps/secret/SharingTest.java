@@ -3,6 +3,7 @@ package dev.lockstep.apps.secret;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.crypto.Hpke;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.HashSet;

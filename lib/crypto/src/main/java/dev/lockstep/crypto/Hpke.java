@@ -1,4 +1,4 @@
-package dev.lockstep.apps.secret;
+package dev.lockstep.crypto;
 
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -11,22 +11,22 @@ import org.jspecify.annotations.NullMarked;
 
 /** A key pair of RFC 9180, in base mode with X25519, HKDF-SHA256 and AES-256-GCM. */
 @NullMarked
-final class Hpke {
-  static final int KEY_BYTES = 32;
+public final class Hpke {
+  public static final int KEY_BYTES = 32;
 
   /** The encapsulated key and the tag. */
-  static final int OVERHEAD_BYTES = KEY_BYTES + 16;
+  public static final int OVERHEAD_BYTES = KEY_BYTES + 16;
 
   private static final byte[] NO_DATA = {};
 
   private final AsymmetricCipherKeyPair pair;
 
   /** Derives the pair from at least 32 secret bytes. */
-  Hpke(byte[] seed) {
+  public Hpke(byte[] seed) {
     pair = suite().deriveKeyPair(seed);
   }
 
-  static Hpke generate(SecureRandom random) {
+  public static Hpke generate(SecureRandom random) {
     byte[] seed = new byte[KEY_BYTES];
     random.nextBytes(seed);
     return new Hpke(seed);
@@ -38,12 +38,12 @@ final class Hpke {
         HPKE.mode_base, HPKE.kem_X25519_SHA256, HPKE.kdf_HKDF_SHA256, HPKE.aead_AES_GCM256);
   }
 
-  byte[] publicKey() {
+  public byte[] publicKey() {
     return suite().serializePublicKey(pair.getPublic());
   }
 
   /** Empty if the bytes are no public key, or one of small order. */
-  static Optional<byte[]> seal(byte[] publicKey, byte[] context, byte[] plain) {
+  public static Optional<byte[]> seal(byte[] publicKey, byte[] context, byte[] plain) {
     if (publicKey.length != KEY_BYTES) {
       return Optional.empty();
     }
@@ -60,7 +60,7 @@ final class Hpke {
   }
 
   /** Empty unless the bytes were sealed for this pair with this context. */
-  Optional<byte[]> open(byte[] context, byte[] sealed) {
+  public Optional<byte[]> open(byte[] context, byte[] sealed) {
     if (sealed.length < OVERHEAD_BYTES) {
       return Optional.empty();
     }
