@@ -27,6 +27,9 @@ public enum ExecutionRule {
   HASHED_RANDOM(5),
   /** A ledger's entries have salted hashes, and no seed. */
   BLINDED_ENTRIES(5),
+  /** A typed service's events have their time, which clients can ask for. */
+  EVENT_TIMES(5),
+
   /** A command that throws has no result, where it had an empty one. */
   NO_RESULT_AFTER_EXCEPTION(5),
   /** Each {@link StoredService} has a quota, and gets even the smallest first one. */

@@ -1,6 +1,7 @@
 package dev.lockstep.typed;
 
 import dev.lockstep.api.DiscardedNumbers;
+import dev.lockstep.api.ExecutionRule;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -90,7 +91,9 @@ public final class EventLog<E> {
     }
     Span span = span();
     long position = scope.nextNumber(span.last);
-    scope.store.put(key(position), json);
+    boolean hasTime = ExecutionRule.EVENT_TIMES.holdsUnder(scope.rulesVersion());
+    scope.store.put(
+        key(position), hasTime ? StoredEvent.of(scope.context().timestampMicros(), json) : json);
     DiscardedNumbers skipped = span.skipped.afterStep(span.last, position);
     long surplus = skipped.countAfter(span.removed, position) - keep;
     remove(
@@ -157,26 +160,31 @@ public final class EventLog<E> {
   public List<Event<E>> after(long position, int limit) {
     List<Event<E>> found = new ArrayList<>();
     if (limit > 0) {
-      scan(position, (at, json) -> found.add(new Event<>(at, value(json))) && found.size() < limit);
+      scan(
+          position,
+          (at, stored) -> found.add(new Event<>(at, value(stored))) && found.size() < limit);
     }
     return List.copyOf(found);
   }
 
-  /** Visits the positions and the JSON of those events, while the visitor returns true. */
+  /**
+   * Visits the positions of those events and each {@link StoredEvent}, while the visitor returns
+   * true.
+   */
   void scan(long after, BiPredicate<Long, byte[]> visitor) {
     Span span = span();
     if (after < span.last) {
       scope.store.scan(
           key(Math.max(after, span.removed) + 1),
           key(span.last + 1),
-          (key, json) -> visitor.test(ByteBuffer.wrap(key).getLong(prefix.length), json));
+          (key, stored) -> visitor.test(ByteBuffer.wrap(key).getLong(prefix.length), stored));
     }
   }
 
   @SuppressWarnings("unchecked") // the codec was made for E
-  private E value(byte[] json) {
+  E value(byte[] stored) {
     try {
-      return (E) CanonicalJson.read(json, 0, events, Codec.CLIENT);
+      return (E) CanonicalJson.read(stored, StoredEvent.startOfJson(stored), events, Codec.CLIENT);
     } catch (Mismatch | RefusedException e) {
       // As a refusal it would blame the caller, or end a timer without a word.
       throw new IllegalStateException("this code cannot read an event of '" + name + "'", e);
@@ -184,8 +192,8 @@ public final class EventLog<E> {
   }
 
   /** The event as this code reads it, in that version. */
-  byte[] reread(byte[] json, int version) {
-    return CanonicalJson.write("", events, value(json), version);
+  byte[] reread(byte[] stored, int version) {
+    return StoredEvent.with(stored, CanonicalJson.write("", events, value(stored), version));
   }
 
   ServiceDescription.Log description(int version) {

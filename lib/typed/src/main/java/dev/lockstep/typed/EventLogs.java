@@ -3,9 +3,13 @@ package dev.lockstep.typed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.lockstep.api.ClientIdentity;
+import dev.lockstep.api.ExecutionRule;
+import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Need;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Field;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -18,8 +22,12 @@ import org.jspecify.annotations.Nullable;
  * The event logs of one service, as its clients see them.
  *
  * <pre>
- * command   ":events ", and a {@link Query} as JSON
- * reply     "ok ", and for each event its position, a space, its JSON and a line feed
+ * command   ":events " or ":timed-events ", and a {@link Query} as JSON
+ * reply     "ok ", and a line for each event: its position, a space and its JSON. The second command
+ *           puts the time or "-", and a space, before the JSON. If a filter has passed over the last
+ *           events, "more " or "end " and the last one's position follow
+ * command   ":event ", and {@link One} as JSON
+ * reply     "ok ", and a {@link Timed} as JSON
  * </pre>
  */
 @NullMarked
@@ -27,14 +35,28 @@ final class EventLogs {
   /** In place of a method's name, which cannot start with a colon. */
   static final String READ = ":events";
 
+  static final String READ_TIMED = ":timed-events";
+  static final String MORE = "more ";
+  static final String END = "end ";
+  static final String NO_TIME = "-";
+  static final List<String> COMMANDS = List.of(READ, READ_TIMED, TypedCalls.EVENT);
+  static final Codec ONE = Codecs.of(One.class, "");
   static final Codec QUERY = Codecs.of(Query.class, "");
 
   /** A page ends with the event that takes it beyond this. */
   private static final int PAGE_BYTES = 256 << 10;
 
+  /** A page also ends once a filter has passed over this much, with 128 bytes for each event. */
+  private static final int HIDDEN_BYTES = 1 << 20;
+
+  private static final int BYTES_PER_EVENT = 128;
+
+  record One(String log, long position) {}
+
   record Query(String log, long after, int limit) {}
 
-  private record Declared(EventLog<?> log, Predicate<ClientIdentity> mayRead) {}
+  private record Declared(
+      EventLog<?> log, Predicate<ClientIdentity> mayRead, Predicate<byte[]> maySee) {}
 
   private final TypedService service;
   private final Scope scope;
@@ -45,8 +67,13 @@ final class EventLogs {
     this.scope = scope;
   }
 
-  void add(String name, EventLog<?> log, Predicate<ClientIdentity> mayRead) {
-    declared.put(name, new Declared(log, mayRead));
+  void add(
+      String name, EventLog<?> log, Predicate<ClientIdentity> mayRead, Predicate<byte[]> maySee) {
+    declared.put(name, new Declared(log, mayRead, maySee));
+  }
+
+  static boolean isCommand(String name, MessageContext context) {
+    return ExecutionRule.EVENT_TIMES.holdsIn(context) ? COMMANDS.contains(name) : name.equals(READ);
   }
 
   /** The {@link Since} of the service's field that holds the log. */
@@ -92,17 +119,17 @@ final class EventLogs {
   }
 
   /** What a command whose query starts at the offset needs. */
-  static Need need(byte[] command, int from) {
+  static Need need(String name, byte[] command, int from) {
     try {
-      return TypedMethod.need(Need.READ, query(command, from).log);
+      return TypedMethod.need(Need.READ, query(name, command, from).log);
     } catch (RefusedException malformed) {
       return Need.all(Need.READ);
     }
   }
 
   /** Answers a command whose query starts at the offset, or throws {@link RefusedException}. */
-  byte[] read(byte[] command, int from) {
-    Query query = query(command, from);
+  byte[] read(String name, byte[] command, int from) {
+    Query query = query(name, command, from);
     String named = "the event log '" + Mismatch.shown(query.log) + "'";
     Declared found = declared.get(query.log);
     if (found == null || since(found) > scope.version()) {
@@ -113,6 +140,9 @@ final class EventLogs {
         found.mayRead.test(new ClientIdentity(scope.caller())),
         "forbidden",
         "this client may not read " + named);
+    if (name.equals(TypedCalls.EVENT)) {
+      return one(found, query.after + 1, named);
+    }
     OptionalLong commonEnd = found.log.commonEnd(query.after);
     if (commonEnd.isPresent()) {
       throw new RefusedException(
@@ -132,11 +162,15 @@ final class EventLogs {
         named + " no longer has the events before position " + found.log.first());
     TypedService.require(
         query.after <= last, EventReader.AHEAD, named + " ends at position " + last);
-    return page(found.log, Math.max(query.after, removed), query.limit);
+    return page(found, Math.max(query.after, removed), query.limit, name.equals(READ_TIMED));
   }
 
-  private static Query query(byte[] command, int from) {
+  private static Query query(String name, byte[] command, int from) {
     try {
+      if (name.equals(TypedCalls.EVENT)) {
+        One one = (One) CanonicalJson.read(command, from, ONE, 1);
+        return new Query(one.log, Math.max(0, one.position) - 1, 1);
+      }
       Query query = (Query) CanonicalJson.read(command, from, QUERY, 1);
       if (query.after < EventReader.OLDEST) {
         throw new Mismatch("must be a position").in("after");
@@ -149,18 +183,52 @@ final class EventLogs {
     }
   }
 
-  private static byte[] page(EventLog<?> log, long after, int limit) {
+  private static byte[] one(Declared found, long position, String named) {
+    List<byte[]> there = new ArrayList<>(1);
+    found.log.scan(
+        position - 1,
+        (at, stored) -> at == position && found.maySee.test(stored) && !there.add(stored));
+    TypedService.require(
+        !there.isEmpty(), "not-found", named + " has no event " + position + " for this client");
+    byte[] stored = there.get(0);
+    String time = StoredEvent.time(stored).map(each -> "\"time\":\"" + each + "\",").orElse("");
+    return (TypedCalls.OK + "{" + time + "\"value\":" + json(stored) + "}").getBytes(UTF_8);
+  }
+
+  private static String json(byte[] stored) {
+    int start = StoredEvent.startOfJson(stored);
+    return new String(stored, start, stored.length - start, UTF_8);
+  }
+
+  private static byte[] page(Declared found, long after, int limit, boolean withTimes) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.writeBytes(TypedCalls.OK.getBytes(UTF_8));
     int[] left = {limit};
-    log.scan(
+    int[] hiddenBytes = {0};
+    long[] passed = {0};
+    found.log.scan(
         after,
-        (position, json) -> {
-          out.writeBytes((position + " ").getBytes(UTF_8));
-          out.writeBytes(json);
+        (position, stored) -> {
+          if (!found.maySee.test(stored)) {
+            passed[0] = position;
+            hiddenBytes[0] += BYTES_PER_EVENT + stored.length;
+            return hiddenBytes[0] < HIDDEN_BYTES;
+          }
+          passed[0] = 0;
+          String time =
+              withTimes
+                  ? StoredEvent.time(stored).map(Instant::toString).orElse(NO_TIME) + " "
+                  : "";
+          int start = StoredEvent.startOfJson(stored);
+          out.writeBytes((position + " " + time).getBytes(UTF_8));
+          out.write(stored, start, stored.length - start);
           out.write('\n');
           return --left[0] > 0 && out.size() < PAGE_BYTES;
         });
+    if (passed[0] > 0) {
+      out.writeBytes(
+          ((passed[0] < found.log.last() ? MORE : END) + passed[0] + "\n").getBytes(UTF_8));
+    }
     return out.toByteArray();
   }
 }

@@ -7,13 +7,15 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.InvocationTimeoutException;
 import dev.lockstep.api.Invoker;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -50,15 +52,27 @@ public final class EventReader<E> {
   private static final long IDLE_MILLIS = 200;
 
   private final String log;
-  private final Function<String, E> decoder;
+  private final BiFunction<Optional<Instant>, String, E> decoder;
+  private final boolean hasTimes;
   private final SealedCalls sealing;
   private final Invoker invoker;
 
+  /** Spares a follower of a filtered log to have the same events passed over again. */
+  private volatile Passed passed = new Passed(0, 0);
+
+  /** The log has no event for this client after one position and up to the other. */
+  private record Passed(long after, long upTo) {}
+
   private EventReader(
-      String log, Function<String, E> decoder, SealedCalls sealing, Invoker invoker) {
-    this.sealing = sealing;
+      String log,
+      BiFunction<Optional<Instant>, String, E> decoder,
+      boolean hasTimes,
+      SealedCalls sealing,
+      Invoker invoker) {
     this.log = Codecs.checkedName(log);
     this.decoder = decoder;
+    this.hasTimes = hasTimes;
+    this.sealing = sealing;
     this.invoker = invoker;
   }
 
@@ -66,7 +80,7 @@ public final class EventReader<E> {
   public static <E> EventReader<E> of(String log, Class<E> type, Invoker invoker) {
     Codec codec = Codecs.of(type, "the event log '" + log + "'");
     return new EventReader<>(
-        log, json -> type.cast(decode(json, codec)), SealedCalls.of(codec), invoker);
+        log, (time, json) -> type.cast(decode(json, codec)), false, SealedCalls.of(codec), invoker);
   }
 
   /** A reader that leaves each event as one line of JSON, for programs that pass it on. */
@@ -76,7 +90,13 @@ public final class EventReader<E> {
 
   /** The same with the log's description, by which it opens the {@link Sealed} values. */
   public static EventReader<String> ofJson(ServiceDescription.Log log, Invoker invoker) {
-    return new EventReader<>(log.name(), json -> json, SealedCalls.of(log), invoker);
+    return new EventReader<>(log.name(), (time, json) -> json, false, SealedCalls.of(log), invoker);
+  }
+
+  /** A reader of the same events with their times. */
+  public EventReader<Timed<E>> withTimes() {
+    return new EventReader<>(
+        log, (time, json) -> new Timed<>(time, decoder.apply(time, json)), true, sealing, invoker);
   }
 
   private static Object decode(String json, Codec codec) {
@@ -97,20 +117,73 @@ public final class EventReader<E> {
    *     or with an {@link InvocationException}
    */
   public CompletableFuture<List<Event<E>>> page(long after, int limit) {
-    byte[] command =
-        CanonicalJson.write(
-            EventLogs.READ + " ", EventLogs.QUERY, new EventLogs.Query(log, after, limit), 1);
-    return sealing.opening(
-        TypedCalls.result(invoker.invokeUnorderedAsync(command)),
-        lines -> new String(lines, UTF_8).lines().map(this::event).toList());
+    Passed known = passed;
+    return known.after == after && known.upTo > after
+        // A restore may have discarded what was passed over.
+        ? page(after, known.upTo, limit, hasTimes)
+            .exceptionallyCompose(
+                failure ->
+                    failure.getCause() instanceof RefusedException
+                        ? page(after, after, limit, hasTimes)
+                        : failedFuture(failure))
+        : page(after, after, limit, hasTimes);
   }
 
-  private Event<E> event(String line) {
-    int space = line.indexOf(' ');
-    return new Event<>(
-        Long.parseLong(line, 0, space, 10),
-        decoder.apply(
-            new String(sealing.open(line.substring(space + 1).getBytes(UTF_8), invoker), UTF_8)));
+  private CompletableFuture<List<Event<E>>> page(
+      long after, long from, int limit, boolean asksForTimes) {
+    byte[] command =
+        CanonicalJson.write(
+            (asksForTimes ? EventLogs.READ_TIMED : EventLogs.READ) + " ",
+            EventLogs.QUERY,
+            new EventLogs.Query(log, from, limit),
+            1);
+    return sealing
+        .opening(
+            TypedCalls.result(invoker.invokeUnorderedAsync(command)),
+            reply -> events(new String(reply, UTF_8).lines().toList(), after, limit, asksForTimes))
+        .exceptionally(
+            failure ->
+                asksForTimes && lacksTimes(failure.getCause())
+                    ? page(after, from, limit, false)
+                    : failedFuture(failure))
+        .thenCompose(events -> events);
+  }
+
+  /** As a group says before its upgrade to 0.7. */
+  private static boolean lacksTimes(@Nullable Throwable failure) {
+    return failure instanceof RefusedException refused
+        && refused.code().equals(RefusedException.UNKNOWN_METHOD);
+  }
+
+  /** The events in a reply. If a filter has left none but the log has more, it reads on. */
+  private CompletableFuture<List<Event<E>>> events(
+      List<String> lines, long after, int limit, boolean withTimes) {
+    String last = lines.isEmpty() ? "" : lines.get(lines.size() - 1);
+    boolean hasPassed = last.startsWith(EventLogs.MORE) || last.startsWith(EventLogs.END);
+    List<Event<E>> events =
+        lines.stream()
+            .limit(lines.size() - (hasPassed ? 1L : 0L))
+            .map(line -> event(line, withTimes))
+            .toList();
+    if (hasPassed) {
+      long upTo = Long.parseLong(last.substring(last.indexOf(' ') + 1));
+      passed =
+          new Passed(events.isEmpty() ? after : events.get(events.size() - 1).position(), upTo);
+      if (events.isEmpty() && last.startsWith(EventLogs.MORE)) {
+        return page(after, upTo, limit, withTimes);
+      }
+    }
+    return completedFuture(events);
+  }
+
+  private Event<E> event(String line, boolean withTime) {
+    String[] parts = line.split(" ", withTime ? 3 : 2);
+    Optional<Instant> time =
+        withTime && !parts[1].equals(EventLogs.NO_TIME)
+            ? Optional.of(Instant.parse(parts[1]))
+            : Optional.empty();
+    byte[] json = sealing.open(parts[parts.length - 1].getBytes(UTF_8), invoker);
+    return new Event<>(Long.parseLong(parts[0]), decoder.apply(time, new String(json, UTF_8)));
   }
 
   /**

@@ -23,6 +23,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class TypedCalls {
+  /** In place of a method's name, in the command that {@link #event} gives. */
+  public static final String EVENT = ":event";
+
   static final String OK = "ok ";
   private static final String REFUSED = "refused ";
   private static final byte[] OK_BYTES = OK.getBytes(UTF_8);
@@ -34,6 +37,20 @@ public final class TypedCalls {
   public static byte[] command(String method, byte[] json) {
     byte[] name = (method + " ").getBytes(UTF_8);
     return ByteBuffer.allocate(name.length + json.length).put(name).put(json).array();
+  }
+
+  /**
+   * The read whose result is one event of a log, as a {@link Timed}. Its receipt is the event's.
+   */
+  public static byte[] event(String log, long position) {
+    return CanonicalJson.write(EVENT + " ", EventLogs.ONE, new EventLogs.One(log, position), 1);
+  }
+
+  /**
+   * The normal form of a call with a receipt. Its reply has other bytes, so it is another request.
+   */
+  public static byte[] withReceipt(byte[] normalForm) {
+    return command(":receipt", normalForm);
   }
 
   /**

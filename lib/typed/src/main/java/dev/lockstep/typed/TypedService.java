@@ -178,7 +178,25 @@ public abstract class TypedService extends StoredService
       String name, Class<E> event, long keep, Predicate<ClientIdentity> mayRead) {
     EventLog<E> declared =
         new EventLog<>(scope, name, codec(event, "the event log '" + name + "'"), keep);
-    logs.add(name, declared, mayRead);
+    logs.add(name, declared, mayRead, stored -> true);
+    return declared;
+  }
+
+  /**
+   * The same for a log of which each reader gets only some events.
+   *
+   * @param maySee whether the {@link #caller} with its {@link #enrolment} gets an event. It runs
+   *     like a {@link Read} method
+   */
+  protected <E> EventLog<E> eventLog(
+      String name,
+      Class<E> event,
+      long keep,
+      Predicate<ClientIdentity> mayRead,
+      Predicate<E> maySee) {
+    EventLog<E> declared =
+        new EventLog<>(scope, name, codec(event, "the event log '" + name + "'"), keep);
+    logs.add(name, declared, mayRead, stored -> maySee.test(declared.value(stored)));
     return declared;
   }
 
@@ -298,8 +316,8 @@ public abstract class TypedService extends StoredService
     byte[] command = LoadStep.callIn(sent);
     String name = TypedCalls.firstWord(command);
     TypedMethod method = methods.get(name);
-    if (name.equals(EventLogs.READ)) {
-      return List.of(EventLogs.need(command, TypedCalls.after(name, command)));
+    if (EventLogs.COMMANDS.contains(name)) {
+      return List.of(EventLogs.need(name, command, TypedCalls.after(name, command)));
     }
     return method == null ? kind.defaultNeeds() : List.of(method.need());
   }
@@ -332,9 +350,9 @@ public abstract class TypedService extends StoredService
     TypedMethod method = methods.get(name);
     scope.begin(context, version, method == null || method.isRead());
     try {
-      if (name.equals(EventLogs.READ) && logs.hasAny(version)) {
+      if (EventLogs.isCommand(name, context) && logs.hasAny(version)) {
         context.markAsRead();
-        return logs.read(command, from);
+        return logs.read(name, command, from);
       } else if (method == null || method.since() > version) {
         throw new RefusedException(
             RefusedException.UNKNOWN_METHOD,

@@ -12,6 +12,7 @@ import dev.lockstep.http.Route;
 import dev.lockstep.typed.Event;
 import dev.lockstep.typed.EventReader;
 import dev.lockstep.typed.ServiceDescription;
+import dev.lockstep.typed.Timed;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.NullMarked;
 final class EventRoutes {
   private static final String PATH = "/v1/events/";
   private static final String LAST_ID = "Last-Event-ID";
+  private static final String TIMES = "times";
   private static final String AFTER =
       "The position of the last event that the caller has, or 0. Without it, the oldest event that is kept comes first.";
   private static final long DEFAULT_LIMIT = 100;
@@ -32,7 +34,8 @@ final class EventRoutes {
       {"type": "object", "title": "%s", "required": ["events"], "properties": {"events": {
         "type": "array", "items": {
           "type": "object", "title": "%s", "required": ["position", "value"],
-          "properties": {"position": {"type": "integer", "format": "int64"}, "value": %s}}}}}
+          "properties": {"position": {"type": "integer", "format": "int64"},
+            "time": {"type": "string", "format": "date-time"}, "value": %s}}}}}
       """;
 
   private final ServiceProxy proxy;
@@ -69,7 +72,8 @@ final class EventRoutes {
             log.startsWith("{") ? "readEvents" : "events_" + log,
             "A page of an event log. Only an empty one says that there are no more events.")
         .query("after", long.class, AFTER)
-        .query("limit", int.class, "The most events, up to 1000; 100 by default.");
+        .query("limit", int.class, "The most events, up to 1000; 100 by default.")
+        .query(TIMES, boolean.class, "true adds each event's time.");
   }
 
   private static Route.Builder stream(String log) {
@@ -78,6 +82,7 @@ final class EventRoutes {
             log.startsWith("{") ? "followEvents" : "follow_" + log,
             "An event log as server-sent events, with positions as ids. The event 'problem' ends it.")
         .query("after", long.class, AFTER)
+        .query(TIMES, boolean.class, "true makes each event an object with 'time' and 'value'.")
         .header(LAST_ID, "The same as 'after', which it overrides.")
         .returnsText("text/event-stream");
   }
@@ -99,14 +104,26 @@ final class EventRoutes {
             });
   }
 
-  private EventReader<String> reader(ServiceDescription.Log log, Request request) {
-    return EventReader.ofJson(log, request.calls(proxy));
+  private EventReader<?> reader(ServiceDescription.Log log, Request request) {
+    EventReader<String> plain = EventReader.ofJson(log, request.calls(proxy));
+    return switch (request.query(TIMES).orElse("false")) {
+      case "false" -> plain;
+      case "true" -> plain.withTimes();
+      default -> throw Problem.badRequest("The parameter " + TIMES + " is true or false.");
+    };
   }
 
-  private static Response page(List<Event<String>> events) {
+  /** An event's JSON, which may have a time, as the fields of an object. */
+  private static String fields(Object event) {
+    return event instanceof Timed<?> timed
+        ? timed.time().map(time -> "\"time\":\"" + time + "\",").orElse("") + fields(timed.value())
+        : "\"value\":" + event;
+  }
+
+  private static Response page(List<? extends Event<?>> events) {
     return TypedRoutes.response(
         events.stream()
-            .map(each -> "{\"position\":" + each.position() + ",\"value\":" + each.value() + "}")
+            .map(each -> "{\"position\":" + each.position() + "," + fields(each.value()) + "}")
             .collect(Collectors.joining(",", "{\"events\":[", "]}"))
             .getBytes(UTF_8));
   }
@@ -123,11 +140,14 @@ final class EventRoutes {
                       .filter(id -> !id.isEmpty())
                       .map(EventRoutes::position)
                       .orElse(given);
-              EventReader<String> reader = reader(log, request);
-              return reader
-                  .page(after, 1)
-                  .thenApply(first -> Response.feed(new Feed(reader, after, first)));
+              return feed(reader(log, request), after);
             });
+  }
+
+  private static <E> CompletableFuture<Response> feed(EventReader<E> reader, long after) {
+    return reader
+        .page(after, 1)
+        .thenApply(first -> Response.feed(new Feed<>(reader, after, first)));
   }
 
   private static long after(Request request) {
@@ -142,12 +162,12 @@ final class EventRoutes {
   }
 
   /** One caller's place in a log. Its calls come one after the other. */
-  private static final class Feed implements EventFeed {
-    private final EventReader<String> reader;
+  private static final class Feed<E> implements EventFeed {
+    private final EventReader<E> reader;
     private volatile long position;
-    private volatile List<Event<String>> unsent;
+    private volatile List<Event<E>> unsent;
 
-    Feed(EventReader<String> reader, long position, List<Event<String>> first) {
+    Feed(EventReader<E> reader, long position, List<Event<E>> first) {
       this.reader = reader;
       this.position = position;
       unsent = first;
@@ -161,7 +181,13 @@ final class EventRoutes {
                 unsent = List.of();
                 position = events.isEmpty() ? position : events.get(events.size() - 1).position();
                 return events.stream()
-                    .map(each -> new Item(each.position(), each.value()))
+                    .map(
+                        each ->
+                            new Item(
+                                each.position(),
+                                each.value() instanceof String json
+                                    ? json
+                                    : "{" + fields(each.value()) + "}"))
                     .toList();
               });
     }
