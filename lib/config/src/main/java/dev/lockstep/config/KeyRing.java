@@ -119,8 +119,16 @@ public record KeyRing(Path folder) {
     return subjectKey(HEX.formatHex(id.array()), HEX.formatHex(digest.array()));
   }
 
-  Optional<byte[]> subjectKey(String id, String digest) throws IOException {
-    return isErased(id) ? Optional.empty() : read(subject(id).resolve(digest));
+  private Optional<byte[]> subjectKey(String id, String digest) throws IOException {
+    Path file = subject(id).resolve(digest);
+    Optional<byte[]> key = read(file);
+    // In this order, because an erasure may have just overwritten it with zeros.
+    if (isErased(id)) {
+      return Optional.empty();
+    } else if (key.isPresent() && !HEX.formatHex(digestOf(key.get()).array()).equals(digest)) {
+      throw damaged(file);
+    }
+    return key;
   }
 
   /** An erasure may come at any moment, so it looks again afterwards. */
@@ -183,13 +191,16 @@ public record KeyRing(Path folder) {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] key = in.readNBytes(KEY_BYTES + 1);
       if (key.length != KEY_BYTES) {
-        throw new ConfigException(
-            file + " is damaged; delete it, and run 'lockstep keyring restore'");
+        throw damaged(file);
       }
       return Optional.of(key);
     } catch (NoSuchFileException | AccessDeniedException none) {
       return Optional.empty();
     }
+  }
+
+  private static ConfigException damaged(Path file) {
+    return new ConfigException(file + " is damaged; delete it, and run 'lockstep keyring restore'");
   }
 
   /** 32 random bytes. */

@@ -75,6 +75,7 @@ class KeyRingTest {
     Files.write(
         ring.subject(hex.formatHex(id.array())).resolve(hex.formatHex(digest.array())),
         new byte[32]);
+    assertThatThrownBy(() -> ring.keyForSealing(id)).hasMessageContaining("damaged");
     assertThatThrownBy(() -> backup("b")).hasMessageContaining("damaged");
   }
 }
