@@ -2,7 +2,7 @@
 //
 //	go run verify.go TRUST PATH...
 //
-// Each PATH is a .tlog-proof file or the folder of a mirror.
+// Each PATH is a .tlog-proof file, the receipt of a typed call, or the folder of a mirror.
 package main
 
 import (
@@ -68,7 +68,8 @@ func openCheckpoint(text string) tlog.Tree {
 	return tlog.Tree{N: must(strconv.ParseInt(lines[1], 10, 64)), Hash: must(tlog.ParseHash(lines[2]))}
 }
 
-func verifyReceipt(text string) {
+// Returns the entry, and any opening after it.
+func verifyReceipt(text string) []byte {
 	head, checkpoint, _ := strings.Cut(text, "\n\n")
 	lines := strings.Split(head, "\n")
 	require(len(lines) >= 3 && lines[0] == "c2sp.org/tlog-proof@v1", "not a receipt")
@@ -87,6 +88,28 @@ func verifyReceipt(text string) {
 	tree := openCheckpoint(checkpoint)
 	check(tlog.CheckRecord(proof, tree.N, tree.Hash, index, tlog.RecordHash(entry)))
 	fmt.Printf("entry %d of %d\n", index, tree.N)
+	return extra
+}
+
+// Prints the bytes that are proven. It does not check the words before them.
+func verifyCall(text string) {
+	parts := strings.Split(text, "c2sp.org/tlog-proof@v1")
+	fields := strings.Fields(parts[0])
+	require(len(fields) == 2*len(parts) && len(parts) > 1 && len(parts) < 4, "not a typed call's receipt")
+	proves := func(extra []byte, kind byte, hash int, field int) {
+		value := must(base64.StdEncoding.DecodeString(fields[2*field+1]))
+		sum := sha256.Sum256(value)
+		require(len(extra) == 246 && extra[1] == kind && bytes.Equal(sum[:], extra[182+32*hash:][:32]), "other bytes than the entry's")
+		fmt.Printf("%s %q\n", []string{"command", "reply", "enrolment"}[field], value)
+	}
+	call := verifyReceipt("c2sp.org/tlog-proof@v1" + parts[1])
+	proves(call, 0, 1, 1)
+	proves(call, 0, 0, 0)
+	if len(parts) == 3 {
+		caller := verifyReceipt("c2sp.org/tlog-proof@v1" + parts[2])
+		require(bytes.Equal(call[2:74], caller[2:74]), "another call's enrolment")
+		proves(caller, 2, 0, 2)
+	}
 }
 
 // Computes the root from the entries, and compares every tile of hashes on the way.
@@ -126,8 +149,13 @@ func main() {
 	for _, path := range os.Args[2:] {
 		if must(os.Stat(path)).IsDir() {
 			verifyMirror(path)
+			continue
+		}
+		text := string(must(os.ReadFile(path)))
+		if _, proof, isCall := strings.Cut(text, "\nlockstep-receipt@v1\n"); isCall {
+			verifyCall(proof)
 		} else {
-			verifyReceipt(string(must(os.ReadFile(path))))
+			verifyReceipt(text)
 		}
 	}
 }

@@ -30,6 +30,9 @@ public enum ExecutionRule {
   /** A typed service's events have their time, which clients can ask for. */
   EVENT_TIMES(5),
 
+  /** A client can have a ledger record its enrolment with a call. */
+  NAMED_CALLS(5),
+
   /** A command that throws has no result, where it had an empty one. */
   NO_RESULT_AFTER_EXCEPTION(5),
   /** Each {@link StoredService} has a quota, and gets even the smallest first one. */

@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -106,6 +107,13 @@ final class CallCommand implements Callable<Integer> {
       names = "--json",
       description = "List the methods as JSON, with the schemas of their arguments and results.")
   private boolean json;
+
+  @Option(
+      names = "--receipt",
+      paramLabel = "FILE",
+      description =
+          "Write a receipt to this new file, also if the call is refused. The group needs a ledger.")
+  private @Nullable Path receipt;
 
   @Spec private CommandSpec spec;
 
@@ -194,13 +202,20 @@ final class CallCommand implements Callable<Integer> {
     SealedCalls sealing = SealedCalls.of(operation);
     byte[] sent = sealing.seal(command, proxy);
     String given = key;
-    Invoker invoker =
-        given == null
-            ? proxy
-            : proxy.withIdempotencyKey(given, any -> sealing.normalForm(command, given, proxy));
+    Function<Invoker, byte[]> call =
+        through -> {
+          Invoker invoker =
+              given == null
+                  ? through
+                  : through.withIdempotencyKey(
+                      given, any -> sealing.normalForm(command, given, proxy));
+          return operation.isRead() ? invoker.invokeUnordered(sent) : invoker.invokeOrdered(sent);
+        };
     byte[] result =
         TypedCalls.result(
-            operation.isRead() ? invoker.invokeUnordered(sent) : invoker.invokeOrdered(sent));
+            receipt == null
+                ? call.apply(proxy)
+                : ReceiptFile.write(receipt, directory, proxy, call));
     if (result.length > 0) {
       spec.commandLine().getOut().println(new String(sealing.open(result, proxy), UTF_8));
     }

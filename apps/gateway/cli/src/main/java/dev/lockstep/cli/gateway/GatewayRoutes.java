@@ -64,7 +64,8 @@ record GatewayRoutes(Path folder, int commandBytes, boolean isServiceKnown, List
         new ArrayList<>(ServiceRoutes.calls(proxy, !extension.equals(GroupExtension.NONE)));
     routes.add(ServiceRoutes.pushes(proxy));
     if (!service.startsWith("dev.lockstep.services.") && extension.service().isEmpty()) {
-      routes.addAll(TypedRoutes.of(proxy));
+      routes.addAll(
+          TypedRoutes.of(proxy, extension.receipts(proxy).map(receipts -> receipts::ofTypedCall)));
     }
     routes.addAll(
         of(

@@ -25,13 +25,13 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class TypedRoutes {
-  private static final String PATH = "/v1/service/";
+  static final String PATH = "/v1/service/";
   private static final String BYTES = "{\"type\":\"string\",\"format\":\"byte\"";
 
   private TypedRoutes() {}
 
   /** The routes that stand for them. */
-  public static List<Route> of(ServiceProxy proxy) {
+  public static List<Route> of(ServiceProxy proxy, Optional<ReceiptRoutes.Prover> ledger) {
     Shared<Optional<ServiceDescription>> description = new Shared<>(() -> Descriptions.ask(proxy));
     List<Route> routes = new ArrayList<>();
     routes.add(
@@ -49,13 +49,15 @@ public final class TypedRoutes {
                                 Collectors.toMap(
                                     ServiceDescription.Operation::name,
                                     each -> route(proxy, each))),
-                    (found, name) ->
-                        Problem.notExecuted(
-                            404,
-                            RefusedException.UNKNOWN_METHOD,
-                            Descriptions.lacks(found, name)))));
+                    TypedRoutes::unknown)));
     routes.addAll(new EventRoutes(proxy, description).all());
+    ledger.ifPresent(prover -> routes.addAll(new ReceiptRoutes(proxy, description, prover).all()));
     return routes;
+  }
+
+  static Problem unknown(Optional<ServiceDescription> found, String name) {
+    return Problem.notExecuted(
+        404, RefusedException.UNKNOWN_METHOD, Descriptions.lacks(found, name));
   }
 
   private static Route route(ServiceProxy proxy, ServiceDescription.Operation method) {

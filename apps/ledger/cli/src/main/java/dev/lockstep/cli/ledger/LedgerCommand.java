@@ -1,8 +1,10 @@
 package dev.lockstep.cli.ledger;
 
+import dev.lockstep.apps.ledger.CallReceipt;
 import dev.lockstep.apps.ledger.Entry;
 import dev.lockstep.apps.ledger.LedgerClient;
 import dev.lockstep.apps.ledger.Receipt;
+import dev.lockstep.apps.ledger.TypedReceipts;
 import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.PendingFile;
@@ -15,6 +17,7 @@ import dev.lockstep.crypto.NoteKey;
 import dev.lockstep.crypto.VerificationException;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.Domains;
+import dev.lockstep.typed.RefusedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,6 +53,8 @@ import picocli.CommandLine.Spec;
 @NullMarked
 final class LedgerCommand implements Runnable {
   private static final String SUFFIX = ".tlog-proof";
+  private static final String READABLE = ".receipt";
+  private static final int REFUSED = 3;
   private static final String FORCE = "Replace an existing receipt file.";
 
   @Spec private CommandSpec spec;
@@ -97,12 +102,18 @@ final class LedgerCommand implements Runnable {
       @Parameters(
               index = "1",
               paramLabel = "INDEX",
-              description = "The number of the entry, from 0.")
+              description = "The number of the entry, from 0. With --event, the event's position.")
           long index,
+      @Option(
+              names = "--event",
+              paramLabel = "LOG",
+              description = "Write a readable receipt for an event of this log of a typed service.")
+          @Nullable String log,
       @Option(
               names = "--out",
               paramLabel = "FILE",
-              description = "Where to write it (default: INDEX.tlog-proof).")
+              description =
+                  "Where to write it (default: INDEX.tlog-proof, or INDEX.receipt for a readable one).")
           @Nullable Path file,
       @Option(
               names = "--renew",
@@ -114,16 +125,30 @@ final class LedgerCommand implements Runnable {
       @Mixin ReportOption report)
       throws IOException {
     ClientDirectory client = group.openLedger();
-    Path target = file == null ? Path.of(index + SUFFIX) : file;
+    CallReceipt readable = earlier == null ? null : TrustOptions.callReceipt(earlier).orElse(null);
+    if (log != null && earlier != null) {
+      throw new ParameterException(spec.commandLine(), "--event cannot be combined with --renew");
+    } else if (readable != null && readable.index() != index) {
+      throw new IOException(earlier + " is for entry " + readable.index());
+    }
+    Path target =
+        file != null
+            ? file
+            : Path.of(index + (log == null && readable == null ? SUFFIX : READABLE));
     try (PendingFile out = new PendingFile(target, force);
         ServiceProxy proxy = group.connect(client)) {
+      if (log != null) {
+        return write(new TypedReceipts(proxy).ofEvent(log, index), out, target, report);
+      } else if (readable != null) {
+        return write(new TypedReceipts(proxy).renew(readable), out, target, report);
+      }
       Receipt receipt = new LedgerClient(proxy).receipt(index);
       return write(
           earlier == null ? receipt : receipt.renewing(TrustOptions.receipt(earlier)),
           out,
           target,
           report);
-    } catch (IndexOutOfBoundsException e) {
+    } catch (IndexOutOfBoundsException | RefusedException e) {
       throw new IOException(e.getMessage(), e);
     }
   }
@@ -156,6 +181,14 @@ final class LedgerCommand implements Runnable {
     return report.result("restores", cuts);
   }
 
+  private static int write(CallReceipt receipt, PendingFile out, Path target, ReportOption report)
+      throws IOException {
+    out.writer().write(receipt.toString());
+    out.commit();
+    report.say("The receipt is in %s.", target);
+    return report.result("index", receipt.index(), "blinded", false, "receipt", target.toString());
+  }
+
   private int write(Receipt receipt, PendingFile out, Path target, ReportOption report)
       throws IOException {
     out.writer().write(receipt.toString());
@@ -173,12 +206,15 @@ final class LedgerCommand implements Runnable {
       name = "verify",
       description = {
         "Verify a receipt, without a connection.",
-        "The exit code is 0 if it is valid, 1 if it is not, and 2 if a file is malformed."
+        "The exit code is 0 if it is valid, 1 if it is not, and 2 if a file is malformed. It is 3 for a valid receipt of a typed call that was refused."
       },
       mixinStandardHelpOptions = true)
   int verify(
       @Mixin TrustOptions trust,
-      @Parameters(paramLabel = "RECEIPT", description = "A .tlog-proof file.") Path file,
+      @Parameters(
+              paramLabel = "RECEIPT",
+              description = "A .tlog-proof file, or the receipt of a typed call or event.")
+          Path file,
       @Option(
               names = "--file",
               paramLabel = "FILE",
@@ -196,9 +232,17 @@ final class LedgerCommand implements Runnable {
           @Nullable Path result,
       @Mixin ReportOption report)
       throws IOException {
+    boolean compares = appended != null || command != null || result != null;
+    CallReceipt readable = TrustOptions.callReceipt(file).orElse(null);
+    if (readable != null && compares) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "this receipt holds its call, so leave out --file, --command and --result");
+    } else if (readable != null) {
+      return show(trust.verify(readable.index() + " --renew " + file, readable::verify), report);
+    }
     Receipt receipt = TrustOptions.receipt(file);
     Entry entry = trust.verify(receipt, receipt::verify);
-    boolean compares = appended != null || command != null || result != null;
     if (entry.isBlinded() && compares) {
       throw new VerificationException(
           "the receipt's entry is blinded; get a receipt from its caller or an auditor");
@@ -247,6 +291,30 @@ final class LedgerCommand implements Runnable {
         entry.isBlinded() ? null : HexFormat.of().formatHex(entry.commandHash().array()),
         "resultHash",
         entry.isBlinded() ? null : HexFormat.of().formatHex(entry.resultHash().array()));
+  }
+
+  private static int show(CallReceipt proven, ReportOption report) {
+    report.say("%sThe group has signed this.", proven.words());
+    report.result(
+        "refused",
+        proven.isRefused(),
+        "index",
+        proven.index(),
+        "time",
+        proven.time().toString(),
+        "method",
+        proven.method(),
+        "argument",
+        proven.argument(),
+        "result",
+        proven.result(),
+        "organisation",
+        proven.caller().organisation(),
+        "name",
+        proven.caller().name(),
+        "user",
+        proven.caller().user());
+    return proven.isRefused() ? REFUSED : 0;
   }
 
   private static String compare(Bytes recorded, @Nullable Path file) throws IOException {

@@ -3,9 +3,11 @@ package dev.lockstep.cli.ledger;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.api.Sealer;
 import dev.lockstep.apps.ledger.LedgerClient;
+import dev.lockstep.apps.ledger.TypedReceipts;
 import dev.lockstep.cli.cluster.Receipts;
 import dev.lockstep.client.ServiceProxy;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /** Gives another application's commands their receipts. */
@@ -13,10 +15,12 @@ import org.jspecify.annotations.NullMarked;
 final class LedgerReceipts implements Receipts {
   private final ServiceProxy proxy;
   private final LedgerClient ledger;
+  private final TypedReceipts typed;
   private volatile long lastIndex = -1;
 
   LedgerReceipts(ServiceProxy proxy, Invoker calls) {
     this.proxy = proxy;
+    typed = new TypedReceipts(proxy);
     ledger = new LedgerClient(proxy, calls);
   }
 
@@ -28,6 +32,11 @@ final class LedgerReceipts implements Receipts {
   private byte[] noted(LedgerClient.Recorded recorded) {
     lastIndex = recorded.index();
     return recorded.result().array();
+  }
+
+  @Override
+  public String ofTypedCall(Invoker through, Consumer<Invoker> call) {
+    return typed.of(through, call).toString();
   }
 
   @Override

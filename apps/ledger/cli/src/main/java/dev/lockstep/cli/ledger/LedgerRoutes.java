@@ -1,5 +1,6 @@
 package dev.lockstep.cli.ledger;
 
+import dev.lockstep.apps.ledger.CallReceipt;
 import dev.lockstep.apps.ledger.Entry;
 import dev.lockstep.apps.ledger.ForkException;
 import dev.lockstep.apps.ledger.LedgerClient;
@@ -62,12 +63,17 @@ final class LedgerRoutes {
       @Field("The number of entries in the ledger.") long size,
       @Field("The newest first.") List<LedgerEntry> entries) {}
 
-  record ReceiptToVerify(@Field("The text of a .tlog-proof file.") String receipt) {}
+  record ReceiptToVerify(
+      @Field("The text of a .tlog-proof file, or of a typed call's receipt.") String receipt) {}
 
   record Verdict(
       boolean valid,
       @Field(value = "Why it is not valid.", optional = true) @Nullable String reason,
-      @Field(value = "What it proves.", optional = true) @Nullable LedgerEntry entry) {}
+      @Field(value = "What it proves.", optional = true) @Nullable LedgerEntry entry,
+      @Field(value = "For a typed call: whether the service refused it.", optional = true)
+          @Nullable Boolean refused,
+      @Field(value = "What such a receipt proves, in words.", optional = true)
+          @Nullable String words) {}
 
   private final ServiceProxy proxy;
   private final LedgerClient ledger;
@@ -210,16 +216,26 @@ final class LedgerRoutes {
 
   private Response verify(Request request) {
     String text = request.json(ReceiptToVerify.class).receipt();
-    if (text.length() > RECEIPT_CHARACTERS_MAX) {
+    boolean isReadable = CallReceipt.isOne(text);
+    if (!isReadable && text.length() > RECEIPT_CHARACTERS_MAX) {
       throw Problem.notExecuted(
           413, "too-large", "A receipt has at most " + RECEIPT_CHARACTERS_MAX + " characters.");
     }
     try {
+      if (isReadable) {
+        CallReceipt proven = CallReceipt.parse(text).verify(proxy.trust());
+        return Response.json(new Verdict(true, null, null, proven.isRefused(), proven.words()));
+      }
       Receipt receipt = Receipt.parse(ReceiptText.normalized(text));
       return Response.json(
-          new Verdict(true, null, described(receipt.index(), receipt.verify(proxy.trust()), null)));
+          new Verdict(
+              true,
+              null,
+              described(receipt.index(), receipt.verify(proxy.trust()), null),
+              null,
+              null));
     } catch (VerificationException e) {
-      return Response.json(new Verdict(false, e.getMessage(), null));
+      return Response.json(new Verdict(false, e.getMessage(), null, null, null));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.lockstep.cli.ledger;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.lockstep.apps.ledger.CallReceipt;
 import dev.lockstep.apps.ledger.EarlierViewException;
 import dev.lockstep.apps.ledger.Receipt;
 import dev.lockstep.cli.CommandFailure;
@@ -16,6 +17,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,7 @@ final class TrustOptions {
       "Accept the members of this earlier view, whose keys may have been stolen since.";
 
   private static final int MAX_RECEIPT_BYTES = 64 << 10;
+  private static final int MAX_CALL_RECEIPT_BYTES = 32 << 20;
 
   @Option(
       names = "--trust",
@@ -65,11 +68,16 @@ final class TrustOptions {
 
   /** Verifies a receipt, and names the remedies if its signers have left. */
   <T> T verify(Receipt receipt, Function<Trust, T> check) throws IOException {
+    return verify(Long.toString(receipt.index()), check);
+  }
+
+  /** The same with the arguments that get a new receipt. */
+  <T> T verify(String renewal, Function<Trust, T> check) throws IOException {
     try {
       return check.apply(read());
     } catch (EarlierViewException e) {
       throw new CommandFailure(
-          remedies(e, "'lockstep ledger receipt DIR " + receipt.index() + "' gives a new receipt"));
+          remedies(e, "'lockstep ledger receipt DIR " + renewal + "' gives a new receipt"));
     }
   }
 
@@ -84,19 +92,36 @@ final class TrustOptions {
     try (InputStream in = open(file)) {
       bytes = in.readNBytes(MAX_RECEIPT_BYTES + 1);
     }
-    int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
-    Charset charset = mark == 0xfeff || mark == 0xfffe ? StandardCharsets.UTF_16 : UTF_8;
     try {
       if (bytes.length > MAX_RECEIPT_BYTES) {
         throw new VerificationException("it has more than 64 KiB");
       }
-      String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+      String text = charsetOf(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       return Receipt.parse(ReceiptText.normalized(text));
     } catch (CharacterCodingException e) {
       throw new IOException(file + " is not a receipt: it is not valid UTF-8", e);
     } catch (VerificationException e) {
       throw new IOException(file + " is not a receipt: " + e.getMessage(), e);
     }
+  }
+
+  /** Reads a receipt of a typed call or an event. Empty if the file is not meant to be one. */
+  static Optional<CallReceipt> callReceipt(Path file) throws IOException {
+    byte[] bytes;
+    try (InputStream in = open(file)) {
+      bytes = in.readNBytes(MAX_CALL_RECEIPT_BYTES);
+    }
+    String text = new String(bytes, charsetOf(bytes));
+    try {
+      return CallReceipt.isOne(text) ? Optional.of(CallReceipt.parse(text)) : Optional.empty();
+    } catch (VerificationException e) {
+      throw new IOException(file + " is not a receipt: " + e.getMessage(), e);
+    }
+  }
+
+  private static Charset charsetOf(byte[] bytes) {
+    int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
+    return mark == 0xfeff || mark == 0xfffe ? StandardCharsets.UTF_16 : UTF_8;
   }
 
   static InputStream open(Path file) throws IOException {

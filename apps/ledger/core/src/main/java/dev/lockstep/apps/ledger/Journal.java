@@ -286,6 +286,18 @@ final class Journal implements AutoCloseable {
         });
   }
 
+  /**
+   * The answer to {@link Operation#OWN_COMMAND}, or null. Its header has the batch's seed, and
+   * stays here.
+   */
+  byte @Nullable [] ownCommand(long index, UUID client) {
+    byte[] leaf = index < 0 || index >= size() ? null : read(tree -> tree.entry(index));
+    Entry entry = leaf == null ? null : Entry.decode(leaf);
+    return entry != null && entry.isBlinded() && entry.context().client().equals(client)
+        ? commands(entry.commandOffset() + Opening.BYTES, entry.commandLength() - Opening.BYTES)
+        : null;
+  }
+
   /** Whether the archive is checked, has no gaps, and reaches this size. */
   boolean hasAll(long size) {
     return complete && frontier.size() >= size;

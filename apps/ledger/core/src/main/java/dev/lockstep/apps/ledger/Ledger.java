@@ -34,6 +34,7 @@ import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -151,9 +152,13 @@ public sealed class Ledger
     }
     return switch (operation) {
       case CALL -> serviceNeeds(Operation.argument(command), kind);
+      case NAMED_CALL ->
+          Stream.concat(
+                  serviceNeeds(Operation.argument(command), kind).stream(), FOR_ENTRIES.stream())
+              .toList();
       case APPEND ->
           service instanceof Admission ? serviceNeeds(command, kind) : kind.defaultNeeds();
-      case HEAD, TILE, FRONTIER, OPENINGS -> FOR_ENTRIES;
+      case HEAD, TILE, FRONTIER, OPENINGS, OWN_COMMAND -> FOR_ENTRIES;
       case COMMANDS, AUDITORS -> List.of(Need.all(AUDIT));
       case SIZE, COMPLETE, QUOTA, SET_QUOTA, SET_AUDITORS -> List.of();
     };
@@ -251,6 +256,7 @@ public sealed class Ledger
           journal.openings(
               Operation.number(query, 0),
               isAuditor(context) ? any -> true : context.client()::equals);
+      case OWN_COMMAND -> journal.ownCommand(Operation.number(query, 0), context.client());
       default -> null;
     };
   }
@@ -360,9 +366,9 @@ public sealed class Ledger
       return serviceMayUseReserve(command);
     }
     return switch (operation) {
-      case CALL -> serviceMayUseReserve(Operation.argument(command));
+      case CALL, NAMED_CALL -> serviceMayUseReserve(Operation.argument(command));
       case SIZE, QUOTA, SET_QUOTA, AUDITORS, SET_AUDITORS -> true;
-      case APPEND, HEAD, TILE, FRONTIER, COMMANDS, COMPLETE, OPENINGS -> false;
+      case APPEND, HEAD, TILE, FRONTIER, COMMANDS, COMPLETE, OPENINGS, OWN_COMMAND -> false;
     };
   }
 
@@ -416,7 +422,11 @@ public sealed class Ledger
           || operation == Operation.QUOTA
           || operation == Operation.SET_QUOTA
           || ((RequestVerifier) inner())
-              .isValid(client, operation == Operation.CALL ? Operation.argument(command) : command);
+              .isValid(
+                  client,
+                  operation == Operation.CALL || operation == Operation.NAMED_CALL
+                      ? Operation.argument(command)
+                      : command);
     }
   }
 }

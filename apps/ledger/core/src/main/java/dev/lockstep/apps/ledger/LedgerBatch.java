@@ -32,7 +32,11 @@ final class LedgerBatch {
   private final List<Call> group = new ArrayList<>();
 
   private record Call(
-      byte[] command, MessageContext context, NewEntries.Begun entry, boolean wantsIndex) {}
+      byte[] command,
+      MessageContext context,
+      NewEntries.Begun entry,
+      boolean wantsIndex,
+      boolean isNamed) {}
 
   LedgerBatch(
       InnerService inner,
@@ -72,10 +76,10 @@ final class LedgerBatch {
       if (isAdmitted(bytes, context)) {
         append(Operation.argument(bytes), context);
       }
-    } else if (operation == Operation.CALL) {
-      call(Operation.argument(bytes), context, true);
+    } else if (operation == Operation.CALL || operation == Operation.NAMED_CALL) {
+      call(Operation.argument(bytes), context, true, operation == Operation.NAMED_CALL);
     } else {
-      call(bytes, context, false);
+      call(bytes, context, false, false);
     }
   }
 
@@ -102,14 +106,15 @@ final class LedgerBatch {
     executeGroup();
     if (limit.allows(entries.usedBytes() + NewEntries.bytesOf(context))) {
       end(
-          new Call(EMPTY, context, entries.begin(Entry.Kind.APPEND, context, EMPTY, hash), true),
+          new Call(
+              EMPTY, context, entries.begin(Entry.Kind.APPEND, context, EMPTY, hash), true, false),
           EMPTY);
     } else {
       replies.accept(limit.refusal());
     }
   }
 
-  private void call(byte[] command, MessageContext context, boolean wantsIndex) {
+  private void call(byte[] command, MessageContext context, boolean wantsIndex, boolean isNamed) {
     if (inner.isRead(command, context)) {
       executeGroup();
       byte[] result = inner.orderedQuery(command, context);
@@ -119,7 +124,7 @@ final class LedgerBatch {
     } else if (limit.allows(entries.usedBytes() + NewEntries.bytesOf(context) + command.length)) {
       NewEntries.Begun entry =
           entries.begin(Entry.Kind.CALL, context, command, Merkle.sha256(command));
-      group.add(new Call(command, context, entry, wantsIndex));
+      group.add(new Call(command, context, entry, wantsIndex, isNamed));
     } else {
       answer(limit::refusal);
     }
@@ -137,14 +142,15 @@ final class LedgerBatch {
         group.stream().map(Call::context).toList(),
         outboxes,
         (result, i) -> end(group.get(i), result));
-    group.forEach(call -> recordEnrolment(call.context));
+    group.forEach(this::recordEnrolment);
     group.clear();
   }
 
   /** An audit needs it to repeat the call, so it is made even beyond the quota. */
-  private void recordEnrolment(MessageContext context) {
+  private void recordEnrolment(Call call) {
+    MessageContext context = call.context;
     Permissions caller = context.permissionsOrNull();
-    if (caller == null || !context.wasEnrolmentRead()) {
+    if (caller == null || !(call.isNamed || context.wasEnrolmentRead())) {
       return;
     }
     entries.add(Entry.Kind.ENROLMENT, context, Enrolments.encode(caller.enrolment()));

@@ -132,7 +132,7 @@ public final class LedgerClient implements Invoker {
     return recorded(calls.invokeOrdered(Operation.APPEND.with(sha256))).index();
   }
 
-  private Recorded recorded(byte[] reply) {
+  Recorded recorded(byte[] reply) {
     long index = number(reply);
     if (index == Operation.NO_ENTRY) {
       throw new IllegalArgumentException("the command is a read, which makes no entry");
@@ -210,7 +210,7 @@ public final class LedgerClient implements Invoker {
     return opening == null ? entry : opening.open(entry);
   }
 
-  private synchronized Entry leaf(long index) {
+  synchronized Entry leaf(long index) {
     return Entry.decode(including(index).tree.entry(index));
   }
 

@@ -45,7 +45,11 @@ enum Operation {
    * Direct: the i64 index of a tile of entries. Answers an {@link Opening} for each of them, or
    * zeros in its place. Only auditors get those of other clients.
    */
-  OPENINGS(Long.BYTES);
+  OPENINGS(Long.BYTES),
+  /** Ordered; as CALL, and an entry with the caller's enrolment follows. */
+  NAMED_CALL(-1),
+  /** Direct: the i64 index of a blinded entry. Answers its command, only to its own client. */
+  OWN_COMMAND(Long.BYTES);
 
   /** In place of an index, for a read that made no entry. */
   static final long NO_ENTRY = Long.MAX_VALUE;
@@ -74,21 +78,22 @@ enum Operation {
         : null;
   }
 
-  /** As {@link #of(byte[])}. Under rules version 1, the auditors' operations are the service's. */
+  /** As {@link #of(byte[])}. The operations that these rules lack are the service's. */
   static @Nullable Operation of(byte[] bytes, int rulesVersion) {
     Operation found = of(bytes);
-    return !ExecutionRule.MANAGED_LEDGER.holdsUnder(rulesVersion)
-            && (found == AUDITORS || found == SET_AUDITORS)
-        ? null
-        : found;
+    boolean isLater =
+        found == AUDITORS || found == SET_AUDITORS
+            ? !ExecutionRule.MANAGED_LEDGER.holdsUnder(rulesVersion)
+            : found == NAMED_CALL && !ExecutionRule.NAMED_CALLS.holdsUnder(rulesVersion);
+    return isLater ? null : found;
   }
 
   /** Whether the ledger itself answers it in such a call. */
   boolean isCalledAs(CallKind kind) {
     return switch (this) {
       case CALL, SIZE, QUOTA -> kind == CallKind.ORDERED || kind == CallKind.UNORDERED;
-      case APPEND, SET_QUOTA, AUDITORS, SET_AUDITORS -> kind == CallKind.ORDERED;
-      case TILE, FRONTIER, COMMANDS, COMPLETE, OPENINGS -> kind == CallKind.DIRECT;
+      case APPEND, NAMED_CALL, SET_QUOTA, AUDITORS, SET_AUDITORS -> kind == CallKind.ORDERED;
+      case TILE, FRONTIER, COMMANDS, COMPLETE, OPENINGS, OWN_COMMAND -> kind == CallKind.DIRECT;
       case HEAD -> kind == CallKind.ATTESTATION;
     };
   }

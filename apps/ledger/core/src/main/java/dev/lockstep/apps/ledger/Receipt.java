@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Receipt {
-  private static final String FIRST_LINE = "c2sp.org/tlog-proof@v1";
+  static final String FIRST_LINE = "c2sp.org/tlog-proof@v1";
   private static final int MAX_PATH = 63;
 
   private final long index;
@@ -72,6 +72,12 @@ public final class Receipt {
   /** The position of the entry in the ledger, from 0. */
   public long index() {
     return index;
+  }
+
+  /** What it claims, before it is verified. */
+  Entry claimed() {
+    Entry leaf = Entry.decode(entry);
+    return opening == null ? leaf : opening.open(leaf);
   }
 
   /** Whether it lacks the opening of its entry, and so proves no command and no result. */
