@@ -3,6 +3,7 @@ package dev.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.ManualPage;
+import dev.lockstep.cli.fixtures.TestGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +51,33 @@ class OperatingGuideTest extends ShellBlocks {
   void thePageOnPrivateDataRunsAsItStands() throws Exception {
     assertThat(run("", Files.readString(Path.of("..", "docs", "program/private-data.md"))))
         .contains("is restored");
+  }
+
+  /** The JDK's tools stand in for Maven here too. */
+  @Test
+  void theSettlementExampleRuns() throws Exception {
+    String script =
+        """
+        export PATH="$PWD:%1$s:$PATH"
+        javac -proc:none -parameters -cp "%2$s" -d classes "%3$s"/src/main/java/com/example/settlement/*.java
+        jar --create --file settlement.jar -C classes .
+        JAR="$PWD/settlement.jar" BASE_PORT=%4$d "%3$s/run.sh"
+        """
+            .formatted(
+                Path.of(System.getProperty("java.home"), "bin"),
+                System.getProperty("java.class.path"),
+                ManualPage.ROOT.resolve("examples/settlement").toAbsolutePath(),
+                TestGroup.freePorts());
+    String output = run(script, "");
+    String terms = "\"value\":{\"fee\":25,\"reference\":\"desk 4\"}";
+    assertThat(output)
+        .contains("Executed: accept", "REFUSED: over-limit", "\"amount\":-90000", "== Done");
+    assertThat(output.lines().filter(line -> line.contains(" opens: ")))
+        .satisfiesExactly(
+            acme -> assertThat(acme).contains("Ada", terms).doesNotContain("Bob"),
+            globex -> assertThat(globex).contains("Bob", terms).doesNotContain("Ada"),
+            auditors -> assertThat(auditors).isEqualTo("auditors opens: " + terms),
+            erased -> assertThat(erased).isEqualTo("acme opens: " + terms));
   }
 
   @Test

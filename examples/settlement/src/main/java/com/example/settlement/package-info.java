@@ -1,0 +1,5 @@
+/** A settlement ledger that competing organisations share. */
+@NullMarked
+package com.example.settlement;
+
+import org.jspecify.annotations.NullMarked;
