@@ -99,6 +99,8 @@ class LedgerAccessTest {
       table.check(Operation.SET_QUOTA, ORDERED, Operation.SET_QUOTA.withNumbers(1, 1), all);
       table.check(Operation.AUDITORS, ORDERED, Operation.AUDITORS.withNumbers());
       table.check(Operation.SET_AUDITORS, ORDERED, Operation.SET_AUDITORS.withNumbers(), all);
+      table.check(Operation.NAMED_CALL, ORDERED, Operation.NAMED_CALL.with(bytes("a")), "writer");
+      table.check(Operation.OWN_COMMAND, DIRECT, Operation.OWN_COMMAND.withNumbers(0), readers);
       table.requireAll(List.of(Operation.values()));
 
       // Sent in another way, these bytes reach the service.
