@@ -177,6 +177,11 @@ public final class Machine {
     return nanos * 100 / speedPercent;
   }
 
+  /** What work that took so long here takes a processor of the usual speed. */
+  long atUsualSpeed(long nanos) {
+    return nanos * speedPercent / 100;
+  }
+
   /** The wall clock is wrong by this from now on. */
   public void setClockOffset(long micros) {
     clockOffset = micros;

@@ -192,7 +192,7 @@ final class SimLoop implements TaskQueue {
       }
       secondEnds = world.now() + SECOND;
     }
-    worked[peer] += nanos;
+    worked[peer] += machine.atUsualSpeed(nanos);
   }
 
   private EventQueue.Event poll() {
