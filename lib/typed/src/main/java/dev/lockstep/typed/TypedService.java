@@ -331,7 +331,7 @@ public abstract class TypedService extends StoredService
     LoadStep step = ExecutionRule.LOAD_STEPS.holdsIn(context) ? LoadStep.of(command) : null;
     byte[] call = step == null ? command : LoadStep.callIn(command);
     String name = TypedCalls.firstWord(call);
-    boolean isKnown = methods.containsKey(name) || name.equals(EventLogs.READ);
+    boolean isKnown = methods.containsKey(name) || EventLogs.COMMANDS.contains(name);
     Consumer<String> ended = meters.beginCall(isKnown ? name : ":unknown", context);
     String outcome = "threw";
     try {

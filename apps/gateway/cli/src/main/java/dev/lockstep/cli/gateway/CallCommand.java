@@ -124,8 +124,9 @@ final class CallCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     if (timeout < 1) {
       throw new ParameterException(spec.commandLine(), "--timeout must be at least 1");
-    } else if (from != null && (method == null || !argument.isEmpty())) {
-      throw new ParameterException(spec.commandLine(), "--from needs a METHOD, and takes no JSON");
+    } else if (from != null && (method == null || !argument.isEmpty() || receipt != null)) {
+      throw new ParameterException(
+          spec.commandLine(), "--from needs a METHOD, and takes no JSON and no --receipt");
     } else if (key != null) {
       try {
         KeyedCommand.checkKey(key);
@@ -233,7 +234,7 @@ final class CallCommand implements Callable<Integer> {
             name,
             new ArgumentFile(file, encoding, operation.argument().orElseThrow()),
             key == null ? String.valueOf(file.getFileName()) : key,
-            json -> TypedCalls.command(name, json),
+            SealedCalls.of(operation),
             spec.commandLine().getOut(),
             spec.commandLine().getErr())
         .run();

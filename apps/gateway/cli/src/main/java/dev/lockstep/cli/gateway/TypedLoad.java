@@ -3,6 +3,7 @@ package dev.lockstep.cli.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.lockstep.api.ExecutionRule;
+import dev.lockstep.api.InvocationException;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.Text;
 import dev.lockstep.cli.input.BadRecordException;
@@ -10,6 +11,7 @@ import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.report.ProgressLines;
 import dev.lockstep.typed.LoadStep;
 import dev.lockstep.typed.RefusedException;
+import dev.lockstep.typed.SealedCalls;
 import dev.lockstep.typed.TypedCalls;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -17,9 +19,9 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -41,7 +43,7 @@ final class TypedLoad {
   private final String method;
   private final ArgumentFile file;
   private final String load;
-  private final UnaryOperator<byte[]> toCall;
+  private final SealedCalls sealing;
   private final PrintWriter results;
   private final PrintWriter remarks;
   private final Deque<Sent> inFlight = new ArrayDeque<>();
@@ -54,23 +56,18 @@ final class TypedLoad {
 
   private String position = LoadStep.START;
 
-  /**
-   * Prepares a load.
-   *
-   * @param toCall makes the typed call of an argument
-   */
   TypedLoad(
       ServiceProxy proxy,
       String method,
       ArgumentFile file,
       String name,
-      UnaryOperator<byte[]> toCall,
+      SealedCalls sealing,
       PrintWriter results,
       PrintWriter remarks) {
     this.proxy = proxy;
     this.method = method;
     this.file = file;
-    this.toCall = toCall;
+    this.sealing = sealing;
     this.results = results;
     this.remarks = remarks;
     load = hash(method + " " + name, new byte[0]);
@@ -146,7 +143,7 @@ final class TypedLoad {
             rows++;
             return true;
           }
-          byte[] command = advance(json).command(toCall.apply(json));
+          byte[] command = advance(json).command(sealed(line, json));
           while (inFlight.size() >= CALLS_IN_FLIGHT || bytesInFlight >= BYTES_IN_FLIGHT) {
             awaitOldest();
           }
@@ -156,6 +153,19 @@ final class TypedLoad {
           progress.offer(() -> done + " of " + total + " rows");
           return true;
         });
+    awaitAll();
+  }
+
+  private byte[] sealed(long line, byte[] json) throws InterruptedException {
+    try {
+      return sealing.seal(TypedCalls.command(method, json), proxy);
+    } catch (InvocationException | RefusedException e) {
+      awaitAll();
+      throw failure(line, e);
+    }
+  }
+
+  private void awaitAll() throws InterruptedException {
     while (!inFlight.isEmpty()) {
       awaitOldest();
     }
@@ -180,24 +190,22 @@ final class TypedLoad {
       byte[] result = oldest.result.get();
       done++;
       if (result.length > 0) {
-        results.write(new String(result, UTF_8) + System.lineSeparator());
+        results.write(new String(sealing.open(result, proxy), UTF_8) + System.lineSeparator());
       }
     } catch (ExecutionException e) {
-      throw new CommandFailure(
-          "%s: Line %d: %s. %s".formatted(file.path(), oldest.line, cause(e), state()));
+      throw failure(oldest.line, Objects.requireNonNull(e.getCause()));
     }
   }
 
-  private static String cause(ExecutionException failure) {
-    String message =
-        Text.printable(
-            String.valueOf(failure.getCause() == null ? failure : failure.getCause().getMessage()));
-    if (failure.getCause() instanceof RefusedException refused) {
-      return refused.code().equals(LoadStep.OUT_OF_TURN)
-          ? "another process is loading this file"
-          : refused.code() + ": " + message;
+  private CommandFailure failure(long line, Throwable cause) {
+    String why = Text.printable(String.valueOf(cause.getMessage()));
+    if (cause instanceof RefusedException refused) {
+      why =
+          refused.code().equals(LoadStep.OUT_OF_TURN)
+              ? "another process is loading this file"
+              : refused.code() + ": " + why;
     }
-    return message;
+    return new CommandFailure("%s: Line %d: %s. %s".formatted(file.path(), line, why, state()));
   }
 
   private String state() {

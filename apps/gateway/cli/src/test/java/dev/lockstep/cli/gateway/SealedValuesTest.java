@@ -134,6 +134,12 @@ class SealedValuesTest extends GroupTest {
       }
       assertThat(read("globex", "java-1")).doesNotContain("value");
 
+      Files.writeString(
+          group.path("rows.csv"),
+          "id,secret.subject,secret.value\nrow-1,customer-4711," + secret("row-1"));
+      assertThat(group.run("call @acme/client-app put --from @rows.csv").out()).isNotEmpty();
+      assertThat(read("acme", "row-1")).contains(secret("row-1"));
+
       group.ok("keyring backup @acme @ring-backup");
       group.ok("backup @hooli/replica-2 @hooli/backup");
       assertThat(group.refused("erase @acme customer-4712")).contains("nothing was erased");

@@ -1,7 +1,5 @@
 package dev.lockstep.apps.gateway;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import dev.lockstep.api.Invoker;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.http.Problem;
@@ -11,11 +9,13 @@ import dev.lockstep.typed.RefusedException;
 import dev.lockstep.typed.SealedCalls;
 import dev.lockstep.typed.ServiceDescription;
 import dev.lockstep.typed.TypedCalls;
+import io.opentelemetry.context.Context;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -77,15 +77,19 @@ public final class TypedRoutes {
             request -> {
               byte[] plain = argument.command(request.body());
               Invoker calls = request.calls(proxy);
+              Supplier<CompletableFuture<byte[]>> send =
+                  () -> {
+                    byte[] command = sealing.seal(plain, proxy);
+                    return method.isRead()
+                        ? calls.invokeUnorderedAsync(command)
+                        : calls.invokeOrderedAsync(command);
+                  };
+              // Sealing may wait for a disk. The other thread continues this one's trace.
               CompletableFuture<byte[]> reply =
-                  (sealing.seals()
-                          ? CompletableFuture.supplyAsync(() -> sealing.seal(plain, proxy))
-                          : completedFuture(plain))
-                      .thenCompose(
-                          command ->
-                              method.isRead()
-                                  ? calls.invokeUnorderedAsync(command)
-                                  : calls.invokeOrderedAsync(command));
+                  sealing.seals()
+                      ? CompletableFuture.supplyAsync(Context.current().wrapSupplier(send))
+                          .thenCompose(sent -> sent)
+                      : send.get();
               return sealing.opening(
                   TypedCalls.result(reply), json -> response(sealing.open(json, proxy)));
             });

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.lockstep.api.Enrolment;
 import dev.lockstep.crypto.VerificationException;
+import dev.lockstep.typed.LoadStep;
 import dev.lockstep.typed.TypedCalls;
 import java.util.HexFormat;
 import java.util.UUID;
@@ -25,7 +26,8 @@ final class CallStatement {
 
   /** Throws {@link VerificationException} unless a typed service has replied. */
   CallStatement(byte[] command, byte[] reply) {
-    String[] call = new String(TypedCalls.normalForm(command), UTF_8).split(" ", 2);
+    String[] call =
+        new String(TypedCalls.normalForm(LoadStep.callIn(command)), UTF_8).split(" ", 2);
     String[] answer = new String(reply, UTF_8).split(" ", 2);
     isRefused = answer[0].equals("refused");
     if (answer.length < 2 || !(isRefused || answer[0].equals("ok"))) {
