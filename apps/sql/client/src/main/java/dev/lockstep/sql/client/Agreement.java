@@ -181,8 +181,8 @@ final class Agreement {
     conversation.awaitAny(List.of(member, master), deadline);
     Reply reply = conversation.replyOf(member);
     placement.send(List.of(member), new Rewind(false));
-    if (reply != null && reply.state() == State.LOST && conversation.isAwaited(master)) {
-      placement.settle(member, deadline);
+    if (reply != null && reply.state() == State.LOST) {
+      throw placement.lostAt(member);
     }
     return reply != null && reply.state() != State.BLOCKED;
   }
@@ -193,17 +193,13 @@ final class Agreement {
     boolean metLock = failure != null && LOCK_FAILURES.contains(failure.sqlState());
     List<Integer> others = members.subList(1, members.size());
     byte[] hash = others.isEmpty() ? UNKNOWN : lead.hash();
-    Run run = new Run(metLock ? Turn.PROBE : Turn.CONFIRM, version, hash, call);
-    placement.send(others, run);
+    placement.send(others, new Run(metLock ? Turn.PROBE : Turn.CONFIRM, version, hash, call));
     Map<Integer, Endorsement> endorsements =
         new HashMap<>(Map.of(members.get(0), lead.endorsement()));
     long until = Math.min(deadline, System.nanoTime() + placement.patienceNanos() + 2 * leadNanos);
     for (int member : others) {
       Reply reply = conversation.await(member, until);
-      if (reply != null && reply.state() == State.LOST && placement.settle(member, deadline)) {
-        placement.send(List.of(member), run);
-        reply = conversation.await(member, Math.min(deadline, until + placement.patienceNanos()));
-      }
+
       if (!placement.isAnswer(member, reply, deadline) || reply == null) {
         return null;
       } else if (!(metLock && reply.state() == State.BLOCKED) && !isSame(lead, hash, reply)) {
@@ -252,7 +248,7 @@ final class Agreement {
       throws SQLException {
     List<Integer> ready = new ArrayList<>();
     for (int replica : asked) {
-      if (members.contains(replica) || placement.settle(replica, deadline)) {
+      if (members.contains(replica) || placement.restore(replica, deadline)) {
         ready.add(replica);
       }
     }
@@ -321,7 +317,7 @@ final class Agreement {
     }
     Agreed agreed =
         new Agreed(Objects.requireNonNull(conversation.replyOf(winners.get(0))), endorsements);
-    placement.keepOnly(endorsements.keySet());
+    placement.moveTo(endorsements.keySet());
     return agreed;
   }
 }

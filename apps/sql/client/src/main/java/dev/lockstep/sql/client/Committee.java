@@ -1,5 +1,8 @@
 package dev.lockstep.sql.client;
 
+import dev.lockstep.sql.message.Ability;
+import dev.lockstep.sql.message.CommitteeMessage;
+import dev.lockstep.sql.message.CommitteeMessage.Drain;
 import dev.lockstep.sql.message.CommitteeMessage.Inquiry;
 import dev.lockstep.sql.message.CommitteeMessage.Report;
 import dev.lockstep.sql.message.SqlCommand;
@@ -14,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -34,6 +38,8 @@ final class Committee {
 
   private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  private static final int LOSSES_MAX = 3;
+
   private final ReplicatedSqlClient client;
   private final long madeNanos = System.nanoTime();
   private final AtomicLong numbers = new AtomicLong();
@@ -42,12 +48,17 @@ final class Committee {
   /** Until when each replica that has failed a statement comes last. */
   private final Map<Integer, Long> suspects = new ConcurrentHashMap<>();
 
+  /** By replica, the transactions that it has lost one after the other. */
+  private final Map<Integer, Losses> losses = new ConcurrentHashMap<>();
+
   private volatile long slowUntilNanos = madeNanos;
   private long turn = -1;
   private List<Integer> order = List.of();
   private long complainedNanos = madeNanos - COMPLAINT_NANOS;
 
   private record Inquiring(Map<Integer, Standing> reports, CountDownLatch enough) {}
+
+  private record Losses(int count, long lastNanos) {}
 
   Committee(ReplicatedSqlClient client) {
     this.client = client;
@@ -107,22 +118,8 @@ final class Committee {
     List<Integer> all = client.all();
     int needed = all.size() - client.faults();
     client.links().awaitConnected(all, madeNanos + CONNECT_NANOS);
-    long number = numbers.incrementAndGet();
-    Inquiring inquiring = new Inquiring(new ConcurrentHashMap<>(), new CountDownLatch(needed));
-    inquiries.put(number, inquiring);
-    try {
-      client.links().send(all, new Inquiry(number));
-      if (!inquiring.enough.await(
-          Math.min(INQUIRY_NANOS, deadline - System.nanoTime()), TimeUnit.NANOSECONDS)) {
-        return List.of();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw SqlErrors.exception("57014", "interrupted while waiting for the replicas");
-    } finally {
-      inquiries.remove(number);
-    }
-    List<Standing> reports = List.copyOf(inquiring.reports.values());
+    List<Standing> reports =
+        ask(all, Inquiry::new, needed, Math.min(INQUIRY_NANOS, deadline - System.nanoTime()));
     reports.stream()
         .filter(
             one ->
@@ -135,6 +132,45 @@ final class Committee {
                     > client.faults())
         .forEach(this::learn);
     return reports;
+  }
+
+  /** None unless enough replicas answer within the time. */
+  private List<Standing> ask(
+      List<Integer> replicas, LongFunction<CommitteeMessage> question, int needed, long nanos)
+      throws SQLException {
+    long number = numbers.incrementAndGet();
+    Inquiring inquiring = new Inquiring(new ConcurrentHashMap<>(), new CountDownLatch(needed));
+    inquiries.put(number, inquiring);
+    try {
+      client.links().send(replicas, question.apply(number));
+      return inquiring.enough.await(nanos, TimeUnit.NANOSECONDS)
+          ? List.copyOf(inquiring.reports.values())
+          : List.of();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw SqlErrors.exception("57014", "interrupted while waiting for the replicas");
+    } finally {
+      inquiries.remove(number);
+    }
+  }
+
+  /**
+   * Lets the open writers end before a definition or a lease frees their locks. Safety does not
+   * depend on it.
+   *
+   * @param own the transaction that is not waited for, or 0
+   */
+  void drain(long own, long deadline) throws SQLException {
+    if (!client.has(Ability.UNBROKEN_TENURE)) {
+      return;
+    } else if (order().isEmpty()) {
+      reports(deadline);
+    }
+    ask(
+        candidates().stream().limit(1).toList(),
+        number -> new Drain(number, own),
+        1,
+        Math.min(Drain.NANOS_MAX + INQUIRY_NANOS, (deadline - System.nanoTime()) / 2));
   }
 
   private static long[] sorted(List<Standing> reports, ToLongFunction<Standing> value) {
@@ -207,6 +243,30 @@ final class Committee {
   /** All transactions of this client do without a replica for a while, if they can. */
   void suspect(int replica) {
     suspects.put(replica, System.nanoTime() + SUSPICION_NANOS);
+  }
+
+  /**
+   * A member has lost a transaction that began at this time. A correct one loses all at once for a
+   * definition, but a faulty one could go on for ever.
+   */
+  void noteLoss(int replica, long begunNanos) {
+    Losses found =
+        losses.merge(
+            replica,
+            new Losses(1, System.nanoTime()),
+            (earlier, next) ->
+                begunNanos - earlier.lastNanos > 0
+                    ? new Losses(earlier.count + 1, next.lastNanos)
+                    : earlier);
+    if (found.count > LOSSES_MAX) {
+      losses.remove(replica);
+      suspect(replica);
+    }
+  }
+
+  /** A member has kept a transaction until its commit. */
+  void noteKept(int replica) {
+    losses.remove(replica);
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.lockstep.sql.message.CommitteeMessage.Reply;
 import dev.lockstep.sql.message.DrawnRange;
 import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.Notes;
+import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
@@ -17,6 +18,7 @@ import dev.lockstep.sql.message.StepResult;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,8 +37,13 @@ final class CommitteeRun {
   /** A statement that has drawn more than was reserved so often will go on doing that. */
   private static final int SUPPLIES_MAX = 4;
 
-  /** What a call has come to, and the call with the values and answers that it needed. */
-  record Outcome(Call call, StepResult result, Notes notes) {}
+  /**
+   * What a call has come to, and the call with the values and answers that it needed.
+   *
+   * @param done the hash of its effect without the version; empty if it has none
+   */
+  @SuppressWarnings("ArrayRecordComponent")
+  record Outcome(Call call, StepResult result, Notes notes, byte[] done) {}
 
   /** Answers the question of a statement. */
   interface Questions {
@@ -53,6 +60,8 @@ final class CommitteeRun {
 
   /** Covers the commits before its beginning, until a statement has used it. */
   private long firstVersion;
+
+  private boolean isPrepared;
 
   private CommitteeRun(Route route, Header header, long version) {
     this.route = route;
@@ -88,7 +97,8 @@ final class CommitteeRun {
             pins ? standing.version() : Header.NO_SNAPSHOT,
             like.timeMicros() == 0 ? standing.timeMicros() : like.timeMicros(),
             like.seed(),
-            like.origin()),
+            like.origin(),
+            like.followsVersion6()),
         standing.version());
   }
 
@@ -113,6 +123,7 @@ final class CommitteeRun {
   @Nullable Outcome run(Call first, Questions questions, boolean takesConflict, long deadline)
       throws SQLException {
     Call call = first;
+    isPrepared = false;
     try {
       for (int supplies = 0; call != null; ) {
         Agreement.Agreed agreed =
@@ -120,11 +131,16 @@ final class CommitteeRun {
                 .reach(version(deadline), takesConflict);
         Reply reply = agreed.reply();
         if (!reply.asks()) {
+          byte[] done = new byte[0];
           if (reply.result() instanceof StepResult.Wrote wrote) {
             journal.add(wrote.rows(), reply.notes(), agreed.endorsements());
+            done =
+                ResultHash.digest(
+                    Arrays.copyOfRange(wrote.rows(), Long.BYTES, wrote.rows().length));
+            isPrepared = call.isLast();
           }
           tables.addAll(reply.notes().tables());
-          return new Outcome(call, reply.result().visible(), reply.notes());
+          return new Outcome(call, reply.result().visible(), reply.notes(), done);
         } else if (!reply.result().needsValues()) {
           call = answered(call, reply.notes().question(), questions, deadline);
         } else if (++supplies > SUPPLIES_MAX) {
@@ -203,20 +219,13 @@ final class CommitteeRun {
     }
   }
 
-  /** See {@link Conversation#takeDisplaced}. */
-  boolean takeDisplaced() {
-    return conversation.takeDisplaced();
-  }
-
   /**
-   * Gives the committee of now the transaction's locks, if it has lost them while the program was
-   * idle.
+   * Throws unless its effects may be published. Within a lease nobody can have passed its locks.
    */
-  void settle(long deadline) throws SQLException {
-    if (journal.count() > 0 && route.client().committee().inquire(deadline) != null) {
-      for (int member : placement.members(deadline)) {
-        placement.settle(member, deadline);
-      }
+  void prepare(long deadline) throws SQLException {
+    if (header.followsVersion6() && !isPrepared && !isLeased()) {
+      conversation.cancel(false);
+      placement.prepare(deadline);
     }
   }
 
@@ -227,6 +236,7 @@ final class CommitteeRun {
       return;
     }
     try {
+      prepare(deadline);
       publish(route.group(), journal.certificate(0, journal.count()), deadline);
       placement.forget();
     } catch (SQLException e) {

@@ -1,11 +1,13 @@
 package dev.lockstep.sql.client;
 
+import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.Call;
 import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.CommitteeMessage.Header;
 import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.ResultHash;
+import dev.lockstep.sql.message.SequenceMove;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlStatement;
@@ -19,10 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -31,29 +31,43 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A session's transaction on the committee: its savepoints and failures, and what its statements do
- * to the session. One thread at a time, but for {@link #cancel}, {@link #abandon} and {@link
- * #keep}.
+ * to the session. One thread at a time, but for {@link #cancel} and {@link #abandon}.
  */
 @NullMarked
 final class CommitteeTransaction {
   private static final Logger LOG = LoggerFactory.getLogger(CommitteeTransaction.class);
 
-  /**
-   * How often it begins anew before the program has seen anything, and at {@link
-   * Isolation#SNAPSHOT} after that.
-   */
+  /** How often it begins anew before the program has seen anything, and after that. */
   private static final int UNSEEN_RESTARTS_MAX = 200;
 
   private static final int RESTARTS_MAX = 5;
-  private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** A step of a transaction with one snapshot, and the hash of what the program saw of it. */
+  /**
+   * A step that may have to be repeated.
+   *
+   * @param shown the hash of what the program saw of it
+   * @param done see {@link CommitteeRun.Outcome}
+   */
   @SuppressWarnings("ArrayRecordComponent")
-  private record Seen(Call call, byte[] shown) {}
+  private record Seen(Call call, byte[] shown, byte[] done, List<SequenceMove> moves) {
+    /**
+     * Whether another run has left sequences only where this one has, so that it orders nothing.
+     */
+    boolean covers(List<SequenceMove> later) {
+      return later.stream()
+          .allMatch(
+              each ->
+                  moves.stream()
+                      .anyMatch(
+                          own ->
+                              own.sequence().equals(each.sequence())
+                                  && own.to().equals(each.to())));
+    }
+  }
 
   private final Route route;
   private final SessionState session;
-  private final ReentrantLock inUse = new ReentrantLock();
+
   private final List<Seen> seen = new ArrayList<>();
   private final List<SqlStep.Savepoint> savepoints = new ArrayList<>();
 
@@ -69,10 +83,13 @@ final class CommitteeTransaction {
   private boolean hasShown;
   private int calls;
   private int restarts;
-  private long usedNanos;
+
+  /** Whether the run lacks steps that the program has seen. */
+  private boolean isIncomplete;
 
   CommitteeTransaction(
-      Route route, SessionState session, Isolation isolation, boolean isReadOnly, boolean isAlone) {
+      Route route, SessionState session, Isolation isolation, boolean isReadOnly, boolean isAlone)
+      throws SQLException {
     this.route = route;
     this.session = session;
     header =
@@ -84,7 +101,8 @@ final class CommitteeTransaction {
             Header.NO_SNAPSHOT,
             0,
             route.client().newTransactionId(),
-            session.origin);
+            session.origin,
+            route.client().has(Ability.UNBROKEN_TENURE));
   }
 
   boolean isFailed() {
@@ -110,7 +128,6 @@ final class CommitteeTransaction {
       throw SqlErrors.exception(
           "25P02", "the transaction has failed and must be rolled back: " + failure.message());
     }
-    inUse.lock();
     try {
       StepResult result =
           step instanceof SqlStep.Savepoint savepoint
@@ -131,9 +148,6 @@ final class CommitteeTransaction {
               : e;
       noteFailure(SqlErrors.failure(told));
       throw told;
-    } finally {
-      usedNanos = System.nanoTime();
-      inUse.unlock();
     }
   }
 
@@ -143,6 +157,7 @@ final class CommitteeTransaction {
     if (found != null) {
       isMendable =
           !savepoints.isEmpty()
+              && !isIncomplete
               && !found.isEndedByGroup()
               && !found.sqlState().startsWith("08")
               && !(found.sqlState().equals("40001") && header.isolation() == Isolation.SNAPSHOT);
@@ -176,7 +191,12 @@ final class CommitteeTransaction {
     if (run != null) {
       mark(run, step);
     }
-    remember(new Call("", step, 0, false, 0, Map.of(), Drawn.NONE), LeasedTransaction.DONE);
+    seen.add(
+        new Seen(
+            new Call("", step, 0, false, 0, Map.of(), Drawn.NONE),
+            ResultHash.of(LeasedTransaction.DONE),
+            new byte[0],
+            List.of()));
     return LeasedTransaction.DONE;
   }
 
@@ -194,9 +214,16 @@ final class CommitteeTransaction {
     }
   }
 
-  private void remember(Call call, StepResult result) {
-    if (header.isolation() != Isolation.READ_COMMITTED) {
-      seen.add(new Seen(call, ResultHash.of(result)));
+  /** At READ COMMITTED, what was read before the first effect depends on no lock. */
+  private void remember(CommitteeRun.Outcome outcome) {
+    if (header.isolation() != Isolation.READ_COMMITTED
+        || (run != null && run.journal().count() > 0)) {
+      seen.add(
+          new Seen(
+              outcome.call(),
+              ResultHash.of(outcome.result()),
+              outcome.done(),
+              outcome.notes().moves()));
     }
   }
 
@@ -232,12 +259,17 @@ final class CommitteeTransaction {
         try {
           CommitteeRun open = open(deadline);
           open.cancel(isCancelled);
+          int count = open.journal().count();
           outcome =
               open.run(
                   call,
                   (asked, question) -> answer(open, asked, question, locks, answered, deadline),
                   !hasShown && restarts < UNSEEN_RESTARTS_MAX,
                   deadline);
+          if (outcome != null && !moves(outcome.notes().moves(), open, count, deadline)) {
+            call = outcome.call();
+            continue;
+          }
           why = outcome == null ? SqlErrors.STALE_SNAPSHOT : outcome.result().failureOrNull();
         } catch (SQLTransactionRollbackException e) {
           why = SqlErrors.failure(e);
@@ -252,6 +284,24 @@ final class CommitteeTransaction {
       }
     } finally {
       locks.end();
+    }
+  }
+
+  /**
+   * Sets sequences at once, as PostgreSQL does. If somebody has drawn from one meanwhile, it undoes
+   * the effects after so many and returns false.
+   */
+  private boolean moves(List<SequenceMove> moves, CommitteeRun open, int count, long deadline)
+      throws SQLException {
+    try {
+      if (!moves.isEmpty()) {
+        route.group().call(new SqlCommand.MoveSequences(moves), deadline);
+        route.ids().forget();
+      }
+      return true;
+    } catch (SQLTransactionRollbackException e) {
+      open.rollBackTo(count);
+      return false;
     }
   }
 
@@ -287,7 +337,8 @@ final class CommitteeTransaction {
   private StepResult shown(CommitteeRun.Outcome outcome, AdvisoryLocks.Statement locks) {
     if (!SessionTransaction.isTooLarge(outcome.result().failureOrNull())) {
       hasShown = true;
-      remember(outcome.call(), outcome.result());
+      remember(outcome);
+      restarts = header.isolation() == Isolation.READ_COMMITTED ? 0 : restarts;
     }
     locks.apply(outcome.notes().lockCalls());
     session.drawn = session.drawn.then(outcome.notes().drawn());
@@ -309,10 +360,7 @@ final class CommitteeTransaction {
     return open;
   }
 
-  /**
-   * Begins anew after a conflict, if the program cannot notice that. At READ COMMITTED that is only
-   * before its first result.
-   */
+  /** Begins anew after a conflict or a loss of its locks, if the program cannot notice that. */
   private boolean restarts(SqlFailure why, long deadline) throws SQLException {
     SqlFailure reason = why;
     while ((reason.isConflict() || reason.isEndedByGroup()) && mayRestart()) {
@@ -320,8 +368,10 @@ final class CommitteeTransaction {
       if (!hasShown) {
         return true;
       }
+      isIncomplete = true;
       reason = repeatOrNull(deadline);
       if (reason == null) {
+        isIncomplete = false;
         return true;
       } else if (!reason.isConflict() && !reason.isEndedByGroup()) {
         throw SqlErrors.exception(
@@ -331,16 +381,27 @@ final class CommitteeTransaction {
     return false;
   }
 
+  /**
+   * Whether it runs at READ COMMITTED under an advisory lock, which outlives its other locks.
+   * Flyway writes its history in such a transaction, while its other connection changes the schema.
+   */
+  private boolean isGuarded() {
+    return header.isolation() == Isolation.READ_COMMITTED && session.locks.holdsAny();
+  }
+
   private boolean mayRestart() {
     boolean hasWritten = run != null && run.journal().publishes();
     return !hasShown
         ? ++restarts <= UNSEEN_RESTARTS_MAX
-        : header.isolation() == Isolation.SNAPSHOT
+        : (header.isolation() == Isolation.SNAPSHOT || isGuarded())
             && (restarts += hasWritten ? UNSEEN_RESTARTS_MAX / (RESTARTS_MAX + 1) : 1)
                 <= UNSEEN_RESTARTS_MAX;
   }
 
-  /** Returns why the steps do not come to what the program saw, if they do not. */
+  /**
+   * Returns why the steps do not come to what the program saw, if they do not. At READ COMMITTED
+   * they must also write the same rows.
+   */
   private @Nullable SqlFailure repeatOrNull(long deadline) throws SQLException {
     CommitteeRun open = open(deadline);
     for (Seen each : seen) {
@@ -349,7 +410,11 @@ final class CommitteeTransaction {
         continue;
       }
       CommitteeRun.Outcome again = open.run(each.call, (call, question) -> null, false, deadline);
-      if (again == null || !Arrays.equals(ResultHash.of(again.result()), each.shown)) {
+      if (again == null
+          || !Arrays.equals(ResultHash.of(again.result()), each.shown)
+          || !each.covers(again.notes().moves())
+          || (header.isolation() == Isolation.READ_COMMITTED
+              && !Arrays.equals(again.done(), each.done))) {
         SqlFailure found = again == null ? null : again.result().failureOrNull();
         return found != null ? found : new SqlFailure("40001", 0, "");
       }
@@ -358,7 +423,6 @@ final class CommitteeTransaction {
   }
 
   void commit(long deadline) throws SQLException {
-    inUse.lock();
     try {
       if (failure != null) {
         throw SqlErrors.exception(
@@ -370,7 +434,6 @@ final class CommitteeTransaction {
       }
     } finally {
       endRun();
-      inUse.unlock();
     }
   }
 
@@ -397,46 +460,70 @@ final class CommitteeTransaction {
     }
   }
 
+  /** Fails it unless a lease may commit its effects. */
+  void prepareForLease(long deadline) throws SQLException {
+    try {
+      while (header.isolation() == Isolation.READ_COMMITTED && !isPrepared(deadline)) {
+        LOG.debug("a transaction was begun anew before its lease");
+      }
+    } catch (SQLException e) {
+      noteFailure(SqlErrors.failure(e));
+      throw e;
+    }
+  }
+
+  private boolean isPrepared(long deadline) throws SQLException {
+    try {
+      if (run != null && run.journal().count() > 0) {
+        run.prepare(deadline);
+      }
+      return true;
+    } catch (SQLTransactionRollbackException e) {
+      if (header.isAlone() || !restarts(SqlErrors.failure(e), deadline)) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
   /**
-   * Hands the transaction over to a lease. At READ COMMITTED that commits its effects there. One
-   * with a snapshot has no use for that: its statements are repeated, and must give the same
-   * results.
+   * Hands the transaction over to a lease, where its statements are repeated and must give the same
+   * results. At READ COMMITTED the lease commits their effects instead, unless it is taken again.
    */
   void moveInto(LeasedTransaction lease) {
-    CommitteeRun open = run;
     for (Seen each : seen) {
       if (each.call.step() instanceof SqlStep.Checked) {
-        lease.remember((leased, deadline) -> repeatIn(leased, each.call, deadline), each.shown);
+        lease.remember((leased, until) -> repeatIn(leased, each, until), each.shown);
       } else {
         lease.remember("", each.call.step(), each.shown);
       }
     }
-    if (header.isolation() != Isolation.READ_COMMITTED) {
+    CommitteeRun open = run;
+    if (header.isolation() != Isolation.READ_COMMITTED
+        || open == null
+        || open.journal().count() == 0) {
       return;
     }
-    byte[] done = ResultHash.of(LeasedTransaction.DONE);
     int marked = 0;
-    for (Journal.Piece piece :
-        open == null
-            ? List.<Journal.Piece>of()
-            : open.journal().pieces(route.group().commandBytesMax())) {
+    for (Journal.Piece piece : open.journal().pieces(route.group().commandBytesMax())) {
       for (;
           marked < savepoints.size()
-              && Objects.requireNonNull(open).journal().marks().get(marked).count()
-                  <= piece.from().count();
+              && open.journal().marks().get(marked).count() <= piece.from().count();
           marked++) {
-        lease.remember("", savepoints.get(marked), done);
+        lease.addShortcut(savepoints.get(marked));
       }
-      lease.remember(
-          (leased, deadline) -> {
-            Objects.requireNonNull(open).publish(leased.group(), piece.certificate(), deadline);
+      lease.addShortcut(
+          (leased, until) -> {
+            open.publish(leased.group(), piece.certificate(), until);
             return LeasedTransaction.DONE;
-          },
-          done);
+          });
     }
-    savepoints
-        .subList(marked, savepoints.size())
-        .forEach(savepoint -> lease.remember("", savepoint, done));
+    savepoints.subList(marked, savepoints.size()).forEach(lease::addShortcut);
+  }
+
+  /** The number by which the committee knows it; 0 if it does not. */
+  long number() {
+    return header.transaction();
   }
 
   /** The time that its statements have had; 0 if there were none. */
@@ -455,7 +542,14 @@ final class CommitteeTransaction {
     return lease.perform(
         (leased, until) -> {
           if (isShown.get()) {
-            return repeatIn(leased, Objects.requireNonNull(answered.get()), until);
+            return runIn(
+                    leased,
+                    header.timeMicros(),
+                    Objects.requireNonNull(answered.get()),
+                    false,
+                    in -> (asked, question) -> null,
+                    until)
+                .result();
           }
           AdvisoryLocks.Statement locks = session.locks.statement(session.lockMillis, until);
           try {
@@ -464,6 +558,7 @@ final class CommitteeTransaction {
                     leased,
                     lease.timeMicros(),
                     Objects.requireNonNull(answered.get()),
+                    false,
                     in -> (asked, question) -> answer(in, asked, question, locks, answered, until),
                     until);
             answered.set(outcome.call());
@@ -476,15 +571,28 @@ final class CommitteeTransaction {
         deadline);
   }
 
-  private StepResult repeatIn(Route leased, Call call, long deadline) throws SQLException {
-    return runIn(leased, header.timeMicros(), call, in -> (asked, question) -> null, deadline)
-        .result();
+  private StepResult repeatIn(Route leased, Seen earlier, long deadline) throws SQLException {
+    CommitteeRun.Outcome again =
+        runIn(
+            leased,
+            header.timeMicros(),
+            earlier.call,
+            header.followsVersion6(),
+            in -> (asked, question) -> null,
+            deadline);
+    return earlier.covers(again.notes().moves())
+        ? again.result()
+        : new StepResult.Failed(SqlFailure.conflict());
   }
 
+  /**
+   * @param leavesSequences whether its effect leaves out the sequences that it sets
+   */
   private CommitteeRun.Outcome runIn(
       Route leased,
       long timeMicros,
       Call call,
+      boolean leavesSequences,
       Function<CommitteeRun, CommitteeRun.Questions> questions,
       long deadline)
       throws SQLException {
@@ -497,7 +605,8 @@ final class CommitteeTransaction {
             Header.NO_SNAPSHOT,
             timeMicros,
             header.seed(),
-            header.origin());
+            header.origin(),
+            header.followsVersion6());
     for (int tries = 1; ; tries++) {
       CommitteeRun one =
           CommitteeRun.begin(
@@ -510,7 +619,8 @@ final class CommitteeTransaction {
                   Header.NO_SNAPSHOT,
                   timeMicros,
                   header.seed(),
-                  header.origin()),
+                  header.origin(),
+                  leavesSequences),
               deadline);
       try {
         CommitteeRun.Outcome outcome =
@@ -546,44 +656,18 @@ final class CommitteeTransaction {
 
   /** The lease has ended all transactions of the committee, or it is over before it began. */
   void leaveCommittee() {
-    inUse.lock();
-    try {
-      Optional.ofNullable(run).ifPresent(CommitteeRun::leave);
-      endRun();
-    } finally {
-      inUse.unlock();
-    }
+    Optional.ofNullable(run).ifPresent(CommitteeRun::leave);
+    endRun();
   }
 
   void rollback() {
-    inUse.lock();
-    try {
-      endRun();
-    } finally {
-      inUse.unlock();
-    }
+    endRun();
   }
 
   private void endRun() {
     Optional.ofNullable(run).ifPresent(CommitteeRun::end);
     run = null;
     route.client().closed(this);
-  }
-
-  /** Keeps the locks of an idle transaction through changes of the committee. Any thread. */
-  void keep(long deadline) {
-    if (inUse.tryLock()) {
-      try {
-        if (run != null && (run.takeDisplaced() || System.nanoTime() - usedNanos > IDLE_NANOS)) {
-          run.cancel(false);
-          run.settle(deadline);
-        }
-      } catch (SQLException e) {
-        LOG.debug("an idle transaction cannot be restored now", e);
-      } finally {
-        inUse.unlock();
-      }
-    }
   }
 
   void cancel() {

@@ -33,7 +33,6 @@ final class Conversation implements SessionLinks.Listener {
   private final Set<Integer> waiting = new HashSet<>();
   private int attempt;
   private boolean isCancelled;
-  private boolean isDisplaced;
 
   Conversation(ReplicatedSqlClient client, Header header) {
     this.client = client;
@@ -69,13 +68,6 @@ final class Conversation implements SessionLinks.Listener {
   /** Whether a replica has said that its last request waits for a lock. */
   synchronized boolean isWaiting(int replica) {
     return waiting.contains(replica);
-  }
-
-  /** Whether a replica has said since the last call that the transaction has lost its locks. */
-  synchronized boolean takeDisplaced() {
-    boolean was = isDisplaced;
-    isDisplaced = false;
-    return was;
   }
 
   synchronized @Nullable Reply replyOf(int replica) {
@@ -125,9 +117,7 @@ final class Conversation implements SessionLinks.Listener {
   public synchronized void onReply(int replica, Reply reply) {
     if (reply.state() == State.WAITING) {
       waiting.add(replica);
-    } else if (reply.state() == State.DISPLACED) {
-      isDisplaced = true;
-      client.keepSoon();
+
     } else if (awaited.remove(replica, reply.answer().attempt())) {
       replies.put(replica, reply);
       notifyAll();

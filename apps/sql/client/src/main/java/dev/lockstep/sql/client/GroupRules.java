@@ -95,6 +95,17 @@ final class GroupRules {
   }
 
   private int ask(long deadline) throws SQLException {
+    if (isDone(client.group().ask(new SqlCommand.UpgradeTo6(Map.of())), deadline)) {
+      return 6;
+    }
+    int earlier = askUpTo5(deadline);
+    return earlier == 5
+            && upgrades(SqlVoucher.UPGRADE_TO_6_ATTEMPT, SqlCommand.UpgradeTo6::new, deadline)
+        ? 6
+        : earlier;
+  }
+
+  private int askUpTo5(long deadline) throws SQLException {
     if (isDone(client.group().ask(new SqlCommand.UpgradeTo5(Map.of())), deadline)) {
       return 5;
     }

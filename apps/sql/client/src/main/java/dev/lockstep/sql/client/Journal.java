@@ -67,6 +67,11 @@ final class Journal {
     return last().defers;
   }
 
+  /** The replicas that have run its last effect. */
+  List<Integer> endorsers() {
+    return List.copyOf(last().endorsements.keySet());
+  }
+
   List<Mark> marks() {
     return marks;
   }

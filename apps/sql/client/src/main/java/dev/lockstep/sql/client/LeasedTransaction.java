@@ -1,6 +1,8 @@
 package dev.lockstep.sql.client;
 
 import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.message.Ability;
+import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.DrawnId;
 import dev.lockstep.sql.message.Ordering;
 import dev.lockstep.sql.message.ResultHash;
@@ -64,11 +66,16 @@ final class LeasedTransaction {
   private final long timeMicros;
   private final long seed;
   private final List<Done> history = new ArrayList<>();
+
+  /** Steps that stand for the whole history when the lease is first taken. */
+  private final List<Step> shortcut = new ArrayList<>();
+
   private final List<String> savepoints = new ArrayList<>();
   private final ReentrantLock inUse = new ReentrantLock();
   private final Future<?> keeping;
   private volatile boolean isHeld;
   private volatile boolean isWanted;
+  private boolean wasHeld;
   private long usedNanos;
   private long idleNanosMax = IDLE_NANOS;
   private int losses;
@@ -105,6 +112,14 @@ final class LeasedTransaction {
 
   void remember(Step step, byte[] shown) {
     history.add(new Done(step, shown));
+  }
+
+  void addShortcut(SqlStep.Savepoint savepoint) {
+    addShortcut(step("", savepoint));
+  }
+
+  void addShortcut(Step step) {
+    shortcut.add(step);
   }
 
   /** It is kept encoded, to save memory. */
@@ -193,6 +208,10 @@ final class LeasedTransaction {
   }
 
   private void take(long nanos) throws SQLException {
+    if (wasHeld) {
+      route.client().committee().drain(0, System.nanoTime() + nanos);
+    }
+    wasHeld = true;
     call(
         new Lease(
             Lease.Action.TAKE,
@@ -205,6 +224,17 @@ final class LeasedTransaction {
     isWanted = false;
     isHeld = true;
     savepoints.clear();
+    if (!shortcut.isEmpty()) {
+      List<Step> once = List.copyOf(shortcut);
+      shortcut.clear();
+      for (Step step : once) {
+        SqlFailure found = step.run(route.leased(id, 0), System.nanoTime() + nanos).failureOrNull();
+        if (found != null) {
+          throw SqlErrors.exception(found);
+        }
+      }
+      return;
+    }
     for (int i = 0; i < history.size(); i++) {
 
       if (!Arrays.equals(
@@ -310,6 +340,23 @@ final class LeasedTransaction {
   private void giveUp(Lease.Action how) throws SQLException {
     isHeld = false;
     route.group().order(new Lease(how, id, 0));
+  }
+
+  /** What {@code currval} and {@code lastval} give after it, as far as that can be found out. */
+  Drawn drawnAfter(Drawn before, long deadline) {
+    try {
+      if (isHeld
+          && route.client().has(Ability.UNBROKEN_TENURE)
+          && route.leased(id, 0).group().call(new SqlCommand.AskDrawn(), deadline)
+              instanceof SqlReply.HasDrawn has) {
+        return has.drawn().values().isEmpty()
+            ? before
+            : new Drawn(before.then(has.drawn()).values(), has.drawn().last());
+      }
+    } catch (SQLException e) {
+      LOG.debug("the lease does not say what it has drawn", e);
+    }
+    return Drawn.NONE;
   }
 
   void commit(long deadline) throws SQLException {

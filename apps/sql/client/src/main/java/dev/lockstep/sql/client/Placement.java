@@ -3,6 +3,7 @@ package dev.lockstep.sql.client;
 import dev.lockstep.sql.message.CommitteeMessage.End;
 import dev.lockstep.sql.message.CommitteeMessage.Header;
 import dev.lockstep.sql.message.CommitteeMessage.Position;
+import dev.lockstep.sql.message.CommitteeMessage.Prepare;
 import dev.lockstep.sql.message.CommitteeMessage.Reply;
 import dev.lockstep.sql.message.CommitteeMessage.Restore;
 import dev.lockstep.sql.message.CommitteeMessage.Rewind;
@@ -23,12 +24,12 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which replicas hold one transaction, gives it to those that lack it, and takes it from
- * the others. One thread at a time.
+ * Decides which replicas hold one transaction, and takes it from the others. After its first effect
+ * it cannot move. One thread at a time.
  */
 @NullMarked
 final class Placement {
-  /** What no replica can restore has lost a lock or its snapshot. */
+  /** Of a transaction that has lost its locks or its snapshot. */
   private static final SqlFailure LOST =
       new SqlFailure(
           "40001",
@@ -38,7 +39,6 @@ final class Placement {
   /** How often a replica may fail to do a request, for reasons that a correct one can have. */
   private static final int EXCUSES_MAX = 6;
 
-  private static final int BLOCKED_RESTORES_MAX = 10;
   private static final int DOUBLINGS_MAX = 10;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -54,7 +54,7 @@ final class Placement {
   private final Set<Integer> gone = new HashSet<>();
   private final Map<Integer, Integer> excuses = new HashMap<>();
   private int doublings;
-  private int blockedRestores;
+  private final long begunNanos = System.nanoTime();
   private boolean isOver;
 
   Placement(Route route, Header header, Journal journal, Conversation conversation) {
@@ -95,14 +95,17 @@ final class Placement {
     }
   }
 
-  /** The first f+1 of them. No other replica keeps the transaction's locks. */
+  /**
+   * The first f+1 of them. It throws if the transaction has effects of others. No other replica
+   * keeps the transaction's locks.
+   */
   List<Integer> members(long deadline) throws SQLException {
     List<Integer> members = candidates(deadline).subList(0, size());
-    keepOnly(members);
+    moveTo(members);
     return members;
   }
 
-  void keepOnly(Collection<Integer> members) {
+  private void keepOnly(Collection<Integer> members) {
     List<Integer> others = holders.stream().filter(replica -> !members.contains(replica)).toList();
     if (!others.isEmpty()) {
       others.forEach(holders::remove);
@@ -128,7 +131,7 @@ final class Placement {
   /** A statement is done, or the group has shown that the excuses were true. */
   void forgive() {
     shunned.clear();
-    blockedRestores = 0;
+
     excuses.clear();
   }
 
@@ -151,57 +154,64 @@ final class Placement {
       shun(replica);
     } else if (reply.state() == State.DONE || reply.state() == State.BLOCKED) {
       return true;
+    } else if ((reply.state() == State.LOST || reply.state() == State.GONE)
+        && journal.count() > 0) {
+      throw lostAt(replica);
     } else if (reply.state() == State.GONE) {
       gone.add(replica);
     } else {
       excuse(replica);
-      if (reply.state() == State.LOST) {
-        restore(replica, deadline);
-      }
     }
     return false;
   }
 
-  /** Whether a replica holds the transaction as it is now; it is restored there if need be. */
-  boolean settle(int replica, long deadline) throws SQLException {
-    for (int tries = 0; tries < 2; tries++) {
-      send(List.of(replica), new Rewind(false));
-      Reply reply =
-          conversation.await(replica, Math.min(deadline, System.nanoTime() + patienceNanos()));
-      if (reply != null && reply.state() == State.LEASED) {
-        return false;
-      } else if (isAnswer(replica, reply, deadline)) {
-        return true;
-      } else if (reply == null || reply.state() != State.LOST) {
-        return false;
-      }
+  /** The failure of a transaction whose effects a member lacks. */
+  SQLException lostAt(int member) {
+    if (journal.endorsers().contains(member)) {
+      route.client().committee().noteLoss(member, begunNanos);
     }
-    return false;
+    return SqlErrors.exception(LOST);
   }
 
-  private void restore(int replica, long deadline) throws SQLException {
+  /** Throws unless all members still have the transaction's locks; see {@link Prepare}. */
+  void prepare(long deadline) throws SQLException {
+    List<Integer> members = journal.endorsers();
+    send(members, new Prepare());
+    long until = Math.min(deadline, System.nanoTime() + patienceNanos());
+    for (int member : members) {
+      Reply reply = conversation.await(member, until);
+      if (reply == null || reply.state() != State.DONE) {
+        conversation.check(deadline);
+        throw lostAt(member);
+      }
+    }
+    members.forEach(route.client().committee()::noteKept);
+  }
+
+  /**
+   * Gives a replica outside the committee the rows of the transaction, so that it can say which
+   * member is right. Returns whether it has them.
+   */
+  boolean restore(int replica, long deadline) throws SQLException {
+    holders.add(replica);
     for (Journal.Piece piece : journal.pieces(route.client().group().commandBytesMax() / 2)) {
       conversation.send(List.of(replica), piece.from(), new Restore(piece.certificate()));
       Reply reply =
           conversation.await(replica, Math.min(deadline, System.nanoTime() + 4 * patienceNanos()));
-      if (reply == null) {
+      if (reply == null || reply.state() != State.DONE) {
         conversation.check(deadline);
-        shun(replica);
-        return;
-      } else if (reply.state() == State.BLOCKED) {
-        // Another transaction has one of its locks here, unless that is a statement which will be
-        // undone. Other replicas would not notice it.
-        if (++blockedRestores > BLOCKED_RESTORES_MAX) {
-          throw SqlErrors.exception(LOST);
-        }
-        excuses.remove(replica);
-      } else if (reply.state() == State.GONE) {
-        gone.add(replica);
-      }
-      if (reply.state() != State.DONE) {
-        return;
+        return false;
       }
     }
+    return true;
+  }
+
+  /** The transaction goes on with these replicas, if they have run all its effects. */
+  void moveTo(Collection<Integer> members) throws SQLException {
+    if (!members.containsAll(journal.endorsers())) {
+      throw SqlErrors.exception(LOST);
+    }
+    keepOnly(members);
   }
 
   /**

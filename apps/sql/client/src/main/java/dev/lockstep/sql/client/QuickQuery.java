@@ -62,7 +62,8 @@ final class QuickQuery {
                 Header.NO_SNAPSHOT,
                 ReadTransaction.clock(),
                 id,
-                0));
+                0,
+                false));
     call = new Call(schema, route.checked(step, 0), 0, true, 0, Map.of(), Drawn.NONE);
   }
 

@@ -223,9 +223,9 @@ final class ReplicatedSession implements SqlSession {
     checkOpen();
     Map<String, String> settings = SessionScope.settingsOf(schemaText());
     String schema =
-        given == null || SessionScope.isOne(given) || settings.isEmpty()
+        settings.isEmpty() || (given != null && SessionScope.isOne(given))
             ? given
-            : SessionSettings.scope(List.of(given), settings);
+            : SessionSettings.scope(List.of(given == null ? "public" : given), settings);
     if (isInTransaction()) {
       inTransaction(new SqlStep.UseSchema(schema == null ? "" : schema), deadline());
     }
@@ -431,6 +431,7 @@ final class ReplicatedSession implements SqlSession {
       return done(writing().exclusively(schemaText(), step, deadline));
     }
     end(true);
+    client.committee().drain(0, deadline);
     try {
       return done(ordered(step, deadline));
     } finally {
@@ -523,7 +524,7 @@ final class ReplicatedSession implements SqlSession {
     if (ending != null && commits) {
       ending.commit(deadline());
     } else if (ending != null) {
-      ending.rollback();
+      ending.rollback(deadline());
     }
   }
 

@@ -30,7 +30,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,8 +56,6 @@ final class ReplicatedSqlClient implements SqlClient {
   private final Committee committee = new Committee(this);
   private final Notifications notifications = new Notifications(this);
   private final Set<CommitteeTransaction> transactions = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean isKeepDue = new AtomicBoolean();
-  private final ScheduledExecutorService settler = thread("lockstep-sql-committee");
 
   /** The texts that a read has turned out not to be enough for. */
   private final Set<String> writers = ConcurrentHashMap.newKeySet();
@@ -93,23 +90,6 @@ final class ReplicatedSqlClient implements SqlClient {
         AdvisoryLocks.KEEP_MICROS,
         TimeUnit.MICROSECONDS);
     timer.scheduleWithFixedDelay(this::keepAlive, 1, 1, TimeUnit.SECONDS);
-    settler.scheduleWithFixedDelay(this::keep, 500, 500, TimeUnit.MILLISECONDS);
-  }
-
-  private void keep() {
-    isKeepDue.set(false);
-    long patience = TimeUnit.MILLISECONDS.toNanos(settings.operationPatienceMillis());
-    transactions.forEach(each -> each.keep(System.nanoTime() + patience));
-  }
-
-  /**
-   * Restores the transactions that have lost their locks. A faulty replica can ask for that at any
-   * rate. Any thread.
-   */
-  void keepSoon() {
-    if (!closed && isKeepDue.compareAndSet(false, true)) {
-      settler.schedule(this::keep, 10, TimeUnit.MILLISECONDS);
-    }
   }
 
   private void keepAlive() {
@@ -348,7 +328,7 @@ final class ReplicatedSqlClient implements SqlClient {
     background.shutdownNow();
     keeper.shutdownNow();
     timer.shutdownNow();
-    settler.shutdownNow();
+
     proxy.close();
     links.close();
   }

@@ -2,7 +2,6 @@ package dev.lockstep.sql.client;
 
 import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.Certificate;
-import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlStatement;
@@ -201,6 +200,11 @@ final class SessionTransaction {
             : committee.timeMicros() != 0
                 ? committee.timeMicros()
                 : route.client().committee().fresh(route.group(), deadline).timeMicros();
+
+    if (committee != null) {
+      committee.prepareForLease(deadline);
+      route.client().committee().drain(committee.number(), deadline);
+    }
     lease =
         new LeasedTransaction(
             route, steps, open == null ? route.client().newTransactionId() : open.id(), time);
@@ -239,10 +243,11 @@ final class SessionTransaction {
     WriteTransaction open = writing;
     if (leased != null
         || (isTooLarge() && !hasFailed() && route.client().has(Ability.SCHEMA_LEASE))) {
-      session.drawn = Drawn.NONE; // what the lease has drawn is not known here
+
       lease(
           claimCount(),
           lease -> {
+            session.drawn = lease.drawnAfter(session.drawn, deadline);
             lease.commit(deadline);
             return LeasedTransaction.DONE;
           },
@@ -254,12 +259,13 @@ final class SessionTransaction {
     }
   }
 
-  void rollback() throws SQLException {
+  void rollback(long deadline) throws SQLException {
     if (committee != null) {
       committee.rollback();
     }
-    if (leased != null) {
-      session.drawn = Drawn.NONE;
+    LeasedTransaction lease = leased;
+    if (lease != null) {
+      session.drawn = lease.drawnAfter(session.drawn, deadline);
     }
     endOrdered();
   }

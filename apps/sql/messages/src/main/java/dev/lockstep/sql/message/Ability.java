@@ -40,10 +40,15 @@ public enum Ability {
    */
   OPEN_ORDERS(4, true),
   /** f+1 replicas run each statement, and a commit carries only rows. */
-  COMMITTEE(5, true);
+  COMMITTEE(5, true),
+  /**
+   * A certificate counts only if all commits since its first effect have its tenure. Clients
+   * prepare their commits, and set sequences apart from them.
+   */
+  UNBROKEN_TENURE(6, true);
 
   /** The version that this release switches a group to. */
-  public static final int LATEST_VERSION = 5;
+  public static final int LATEST_VERSION = 6;
 
   private final int since;
   private final boolean needsPostgres;

@@ -3,12 +3,14 @@ package dev.lockstep.sql.message;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.message.CommitteeMessage.Drain;
 import dev.lockstep.sql.message.CommitteeMessage.End;
 import dev.lockstep.sql.message.CommitteeMessage.Header;
 import dev.lockstep.sql.message.CommitteeMessage.Inquiry;
 import dev.lockstep.sql.message.CommitteeMessage.Listen;
 import dev.lockstep.sql.message.CommitteeMessage.Notified;
 import dev.lockstep.sql.message.CommitteeMessage.Position;
+import dev.lockstep.sql.message.CommitteeMessage.Prepare;
 import dev.lockstep.sql.message.CommitteeMessage.Reply;
 import dev.lockstep.sql.message.CommitteeMessage.Report;
 import dev.lockstep.sql.message.CommitteeMessage.Request;
@@ -31,16 +33,18 @@ final class CommitteeCodec {
       out.u8(0).i64(inquiry.number());
     } else if (message instanceof Report report) {
       report.standing().write(out.u8(1).i64(report.number()));
+    } else if (message instanceof Drain drain) {
+      out.u8(8).i64(drain.number()).i64(drain.transaction());
     } else if (message instanceof Listen listen) {
       out.u8(2).i64(listen.after());
     } else if (message instanceof Notified notified) {
       MessageCodec.writeList(
           out.u8(3).i64(notified.after()), notified.notifications(), (to, each) -> each.write(to));
     } else if (message instanceof Request request) {
-      write(out.u8(4), request);
+      write(out.u8(request.header().followsVersion6() ? 6 : 4), request);
     } else if (message instanceof Reply reply) {
       SessionMessage.Answer answer = reply.answer();
-      out.u8(5)
+      out.u8(reply.notes().moves().isEmpty() ? 5 : 7)
           .u8(reply.state().ordinal())
           .i64(answer.transaction())
           .i32(answer.attempt())
@@ -70,6 +74,8 @@ final class CommitteeCodec {
       out.u8(2).flag(rewind.mayCommit());
     } else if (request.work() instanceof End end) {
       out.u8(3).flag(end.mayCommit());
+    } else if (request.work() instanceof Prepare) {
+      out.u8(4);
     }
   }
 
@@ -85,7 +91,8 @@ final class CommitteeCodec {
           case 1 -> new Report(in.i64(), Standing.read(in));
           case 2 -> new Listen(in.i64());
           case 3 -> new Notified(in.i64(), MessageCodec.readList(in, 16, Notification::read));
-          case 4 ->
+          case 8 -> new Drain(in.i64(), in.i64());
+          case 4, 6 ->
               new Request(
                   new Header(
                       in.i64(),
@@ -95,19 +102,20 @@ final class CommitteeCodec {
                       in.i64(),
                       in.i64(),
                       in.i64(),
-                      in.i64()),
+                      in.i64(),
+                      kind == 6),
                   in.i32(),
                   new Position(
                       in.i32(),
                       in.bytes(ResultHash.BYTES),
                       MessageCodec.readList(in, 4, ByteReader::i32)),
                   readWork(in));
-          case 5 ->
+          case 5, 7 ->
               new Reply(
                   in.constant(State.values()),
                   new SessionMessage.Answer(
                       in.i64(), in.i32(), in.i32(), in.i64(), MessageCodec.readStepResult(in)),
-                  Notes.read(in),
+                  Notes.read(in, kind == 7),
                   Endorsement.read(in));
           default -> throw ValueCodec.malformed("There is no message " + kind);
         };
@@ -123,6 +131,7 @@ final class CommitteeCodec {
       case 1 -> new Restore(Certificate.read(in));
       case 2 -> new Rewind(in.flag());
       case 3 -> new End(in.flag());
+      case 4 -> new Prepare();
       default -> throw ValueCodec.malformed("There is no work " + kind);
     };
   }

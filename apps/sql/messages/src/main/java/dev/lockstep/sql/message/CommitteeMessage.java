@@ -3,6 +3,7 @@ package dev.lockstep.sql.message;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -19,6 +20,17 @@ public sealed interface CommitteeMessage {
    * Asks for a {@link Report}. It also shows that the connection's transactions are still wanted.
    */
   record Inquiry(long number) implements CommitteeMessage {}
+
+  /**
+   * Asks the master to hold new transactions back for a definition or a lease. It answers with a
+   * {@link Report} once the open writers have ended, or are not waited for any longer.
+   *
+   * @param transaction the client's own, which is not waited for
+   */
+  record Drain(long number, long transaction) implements CommitteeMessage {
+    /** How long the master waits at most. */
+    public static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+  }
 
   /** Answers an {@link Inquiry}. */
   record Report(long number, Standing standing) implements CommitteeMessage {}
@@ -40,6 +52,8 @@ public sealed interface CommitteeMessage {
    * @param snapshot the version at which a {@link SqlCommand.Pin} has taken its snapshot, or {@link
    *     #NO_SNAPSHOT}
    * @param origin see {@link Notification#origin}
+   * @param followsVersion6 whether its client prepares it before the commit, and orders its {@link
+   *     Notes#moves}
    */
   record Header(
       long transaction,
@@ -49,7 +63,8 @@ public sealed interface CommitteeMessage {
       long snapshot,
       long timeMicros,
       long seed,
-      long origin) {
+      long origin,
+      boolean followsVersion6) {
     public static final long NO_SNAPSHOT = -1;
 
     /** Whether all its statements read one snapshot of the order. */
@@ -88,7 +103,17 @@ public sealed interface CommitteeMessage {
    */
   record Run(Turn turn, long version, byte[] expected, Call call) implements Work {}
 
-  /** Writes the rows of effects that the replica lacks. */
+  /**
+   * Asks whether the transaction has kept its locks, and has the replica watch them until the
+   * commit or the next request. {@link State#DONE} means yes. The {@linkplain Call#isLast last
+   * call} does the same.
+   */
+  record Prepare() implements Work {}
+
+  /**
+   * Writes the rows of effects that the replica lacks, so that it can say which member is right
+   * about the next statement.
+   */
   record Restore(Certificate certificate) implements Work {}
 
   /**
@@ -136,7 +161,7 @@ public sealed interface CommitteeMessage {
     AGAIN,
     /** Another transaction has the schema lease. */
     LEASED,
-    /** No answer to a request; see {@link Reply#displaced}. */
+    /** No answer to a request. Only replicas of release 0.6 send it, when locks are lost. */
     DISPLACED
   }
 
@@ -152,16 +177,6 @@ public sealed interface CommitteeMessage {
     public static Reply of(Request request, State state) {
       return of(
           request, state, 0, new StepResult.Done(SqlResult.ofCount(0), Ordering.NONE), Notes.NONE);
-    }
-
-    /** Says unasked that the transaction has lost its locks, and should be restored now. */
-    public static Reply displaced(long transaction) {
-      return new Reply(
-          State.DISPLACED,
-          new SessionMessage.Answer(
-              transaction, 0, 0, 0, new StepResult.Done(SqlResult.ofCount(0), Ordering.NONE)),
-          Notes.NONE,
-          Endorsement.NONE);
     }
 
     /** Without an endorsement. */

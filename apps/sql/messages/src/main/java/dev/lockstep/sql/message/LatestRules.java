@@ -10,6 +10,6 @@ public final class LatestRules {
 
   /** Asks whether a group follows it, and switches nothing. {@link SqlReply.Done} means yes. */
   public static SqlCommand question() {
-    return new SqlCommand.UpgradeTo5(Map.of());
+    return new SqlCommand.UpgradeTo6(Map.of());
   }
 }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.NullMarked;
  *     name, the key, and how many equal calls came before it, with spaces between them
  * @param statements that a function has left for the session to execute
  * @param tables those that a serializable transaction has used so far, or {@link #ALL_TABLES}
+ * @param moves that the session must order before it shows the result
  */
 @NullMarked
 public record Notes(
@@ -25,7 +26,8 @@ public record Notes(
     List<String> lockCalls,
     Drawn drawn,
     List<String> statements,
-    List<String> tables) {
+    List<String> tables,
+    List<SequenceMove> moves) {
   public static final String ALL_TABLES = "*";
 
   public static final Notes NONE = asking("");
@@ -45,11 +47,12 @@ public record Notes(
     lockCalls = List.copyOf(lockCalls);
     statements = List.copyOf(statements);
     tables = List.copyOf(tables);
+    moves = List.copyOf(moves);
   }
 
   /** With nothing but a question. */
   public static Notes asking(String question) {
-    return new Notes(Set.of(), question, List.of(), Drawn.NONE, List.of(), List.of());
+    return new Notes(Set.of(), question, List.of(), Drawn.NONE, List.of(), List.of(), List.of());
   }
 
   /** Whether it has the flag. */
@@ -65,9 +68,12 @@ public record Notes(
     drawn.write(out);
     MessageCodec.writeList(out, statements, ByteWriter::text);
     MessageCodec.writeList(out, tables, ByteWriter::text);
+    if (!moves.isEmpty()) {
+      SequenceMove.write(out, moves);
+    }
   }
 
-  static Notes read(ByteReader in) throws RefusedException {
+  static Notes read(ByteReader in, boolean hasMoves) throws RefusedException {
     Set<Flag> flags = EnumSet.noneOf(Flag.class);
     for (Flag flag : Flag.values()) {
       if (in.flag()) {
@@ -80,6 +86,7 @@ public record Notes(
         MessageCodec.readList(in, 4, MessageCodec::name),
         Drawn.read(in),
         MessageCodec.readList(in, 4, from -> from.string(Integer.MAX_VALUE)),
-        MessageCodec.readList(in, 4, MessageCodec::name));
+        MessageCodec.readList(in, 4, MessageCodec::name),
+        hasMoves ? SequenceMove.read(in) : List.of());
   }
 }

@@ -256,17 +256,45 @@ public sealed interface SqlCommand {
   /** Like its {@link Lock}, but others may hold the key in this way too. */
   record SharedLock(Lock lock) implements SqlCommand {}
 
+  /**
+   * Switches the group from version 5 to version 6 of the SQL rules, or asks like {@link
+   * UpgradeTo3}.
+   *
+   * @param signatures by replica, over {@link SqlVoucher#upgradeTo6}
+   */
+  record UpgradeTo6(Map<Integer, byte[]> signatures) implements SqlCommand {
+    public UpgradeTo6 {
+      signatures = Map.copyOf(signatures);
+    }
+  }
+
+  /**
+   * Moves sequences for good, whatever becomes of the transaction. The answer is {@link
+   * SqlReply.Done}, or a conflict if one of them has moved meanwhile.
+   */
+  record MoveSequences(List<SequenceMove> moves) implements SqlCommand {
+    public MoveSequences {
+      moves = List.copyOf(moves);
+    }
+  }
+
+  /** Within a lease, asks what it has drawn. The answer is {@link SqlReply.HasDrawn}. */
+  record AskDrawn() implements SqlCommand {}
+
   /** Whether it switches the group to its {@link #rulesVersion}. */
   default boolean isUpgrade() {
     return this instanceof Upgrade
         || this instanceof UpgradeTo3
         || this instanceof UpgradeTo4
-        || this instanceof UpgradeTo5;
+        || this instanceof UpgradeTo5
+        || this instanceof UpgradeTo6;
   }
 
   /** The first version of the SQL rules under which replicas can decode it. */
   default int rulesVersion() {
-    if (this instanceof UpgradeTo5
+    if (this instanceof UpgradeTo6 || this instanceof MoveSequences || this instanceof AskDrawn) {
+      return 6;
+    } else if (this instanceof UpgradeTo5
         || this instanceof Pin
         || this instanceof Publish
         || this instanceof Part
@@ -320,6 +348,12 @@ public sealed interface SqlCommand {
       writeSignatures(out.u8(37).bytes(upgrade.locale), upgrade.signatures);
     } else if (this instanceof UpgradeTo5 upgrade) {
       writeSignatures(out.u8(40), upgrade.signatures);
+    } else if (this instanceof UpgradeTo6 upgrade) {
+      writeSignatures(out.u8(46), upgrade.signatures);
+    } else if (this instanceof MoveSequences move) {
+      SequenceMove.write(out.u8(47), move.moves);
+    } else if (this instanceof AskDrawn) {
+      out.u8(48);
     } else if (this instanceof Pin pin) {
       out.u8(41).i64(pin.transaction).i32(pin.attempt);
     } else if (this instanceof Publish publish) {
@@ -418,6 +452,9 @@ public sealed interface SqlCommand {
                   in.i32(),
                   in.bytes(Integer.MAX_VALUE));
           case 40 -> new UpgradeTo5(signatures(in));
+          case 46 -> new UpgradeTo6(signatures(in));
+          case 47 -> new MoveSequences(SequenceMove.read(in));
+          case 48 -> new AskDrawn();
           case 41 -> new Pin(in.i64(), in.i32());
           case 42 ->
               new Publish(Certificate.read(in), MessageCodec.readList(in, 4, MessageCodec::name));

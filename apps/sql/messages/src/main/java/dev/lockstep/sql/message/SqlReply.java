@@ -62,6 +62,9 @@ public sealed interface SqlReply {
   /** Where a {@link SqlCommand.Pin} was ordered. */
   record Pinned(Standing standing) implements SqlReply {}
 
+  /** What a lease has drawn. Its last sequence is empty if that is not known. */
+  record HasDrawn(Drawn drawn) implements SqlReply {}
+
   /** It is done. */
   record Done() implements SqlReply {}
 
@@ -96,6 +99,8 @@ public sealed interface SqlReply {
       out.u8(9).i64(verifying.position);
     } else if (this instanceof Pinned pinned) {
       pinned.standing.write(out.u8(12));
+    } else if (this instanceof HasDrawn has) {
+      has.drawn.write(out.u8(13));
     } else if (this instanceof Broken broken) {
       out.u8(11).i32(broken.replica);
     } else {
@@ -130,6 +135,7 @@ public sealed interface SqlReply {
           case 10 -> new Done();
           case 11 -> new Broken(in.i32());
           case 12 -> new Pinned(Standing.read(in));
+          case 13 -> new HasDrawn(Drawn.read(in));
           default -> throw ValueCodec.malformed("There is no reply " + kind);
         };
     in.end();

@@ -26,6 +26,9 @@ public final class SqlVoucher {
   /** The same for {@link #upgradeTo5}. */
   public static final int UPGRADE_TO_5_ATTEMPT = Integer.MAX_VALUE - 3;
 
+  /** The same for {@link #upgradeTo6}. */
+  public static final int UPGRADE_TO_6_ATTEMPT = Integer.MAX_VALUE - 4;
+
   private SqlVoucher() {}
 
   /** What a replica signs to say that it can follow version 2 of the SQL rules. */
@@ -50,6 +53,11 @@ public final class SqlVoucher {
   /** The same for version 5. */
   public static byte[] upgradeTo5(byte[] cluster) {
     return rules(cluster, 5);
+  }
+
+  /** The same for version 6. */
+  public static byte[] upgradeTo6(byte[] cluster) {
+    return rules(cluster, 6);
   }
 
   private static byte[] rules(byte[] cluster, int version) {

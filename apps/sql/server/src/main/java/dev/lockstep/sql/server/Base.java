@@ -38,8 +38,9 @@ final class Base {
 
   /**
    * Has the version of the SQL rules before the state, and commands may have a number floor. It is
-   * written only if one has. An earlier format is one more than the version of the rules. Each
-   * version has a longer state than the one before, and from 2 on each command has its outcome.
+   * written only if one has, or from version 6 of the rules on. An earlier format is one more than
+   * the version of the rules. Each version has a longer state than the one before, and from 2 on
+   * each command has its outcome.
    */
   private static final int FORMAT_WITH_FLOORS = 7;
 
@@ -143,7 +144,8 @@ final class Base {
       @Override
       public void writeTo(OutputStream to) throws IOException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to, 1 << 16));
-        if (entries.stream().anyMatch(each -> each.entry.context.batch().numberFloor() != 0)) {
+        if (head.format() >= FORMAT_WITH_FLOORS
+            || entries.stream().anyMatch(each -> each.entry.context.batch().numberFloor() != 0)) {
           out.writeInt(FORMAT_WITH_FLOORS);
           out.writeInt(head.version);
         } else {

@@ -65,6 +65,7 @@ final class CommandNeeds {
     return !((upgrade instanceof SqlCommand.Upgrade to2 && to2.signatures().isEmpty())
         || (upgrade instanceof SqlCommand.UpgradeTo3 to3 && to3.signatures().isEmpty())
         || (upgrade instanceof SqlCommand.UpgradeTo4 to4 && to4.signatures().isEmpty())
-        || (upgrade instanceof SqlCommand.UpgradeTo5 to5 && to5.signatures().isEmpty()));
+        || (upgrade instanceof SqlCommand.UpgradeTo5 to5 && to5.signatures().isEmpty())
+        || (upgrade instanceof SqlCommand.UpgradeTo6 to6 && to6.signatures().isEmpty()));
   }
 }

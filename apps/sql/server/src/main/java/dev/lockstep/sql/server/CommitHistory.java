@@ -118,7 +118,7 @@ final class CommitHistory {
 
   /**
    * Whether a commit may have passed the locks of an effect, or changed the definition of its
-   * tables.
+   * tables. It misses some locks, and serves only version 5 of the SQL rules.
    */
   synchronized boolean conflicts(StatementEffect effect, long tenure) {
     return effect.usedTables().stream()

@@ -107,6 +107,11 @@ final class Database implements Analyzer.Source {
     refresh();
   }
 
+  /** Follows version 6 from now on, after version 5. */
+  void followVersion6() {
+    rulesVersion = 6;
+  }
+
   boolean has(Ability ability) {
     return ability.isIn(rulesVersion, engine.dialect() == Dialect.POSTGRESQL);
   }

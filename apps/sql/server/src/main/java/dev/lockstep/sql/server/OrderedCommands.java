@@ -176,6 +176,9 @@ final class OrderedCommands {
           outcomes.isSkipped(name)
               ? skip(command, entry)
               : execute(transactions, command, entry, members);
+      if (command instanceof SqlCommand.ExecuteNow || command instanceof Lease) {
+        speculation.workspaces().endDrain();
+      }
       long outcome = transactions.outcome();
       Base.Executed executed = outcomes.compare(name, earlier, expected, outcome);
       before.add(executed, transactions.rows());
@@ -255,6 +258,8 @@ final class OrderedCommands {
       return upgrade(4, changes -> changes.upgradeTo4(upgrade.locale()));
     } else if (command instanceof SqlCommand.UpgradeTo5) {
       return upgrade(5, SchemaChanges::upgradeTo5);
+    } else if (command instanceof SqlCommand.UpgradeTo6) {
+      return lease != null ? new SqlReply.Deferred() : upgrade(6, SchemaChanges::upgradeTo6);
     } else if (command instanceof SqlCommand.SharedLock shared) {
       return state.locks.executeShared(
           client, shared.lock(), now, key -> database.locks().release(key, state.version));
@@ -286,13 +291,18 @@ final class OrderedCommands {
       MessageContext context,
       Plan.Circumstances circumstances) {
     UUID client = context.client();
-    if (command.rulesVersion() >= 5 && !database.has(Ability.COMMITTEE)) {
+    if (command.rulesVersion() >= 5
+        && (!database.has(Ability.COMMITTEE) || command.rulesVersion() > database.rulesVersion())) {
       return NO_PART_OF_LEASE;
     } else if (command instanceof SqlCommand.Publish publish) {
       return transactions.publish(publish, context);
     } else if (command instanceof SqlCommand.Pin pin) {
       return transactions.pin(
           new TransactionKey(client, pin.transaction()), pin.attempt(), context.timestampMicros());
+    } else if (command instanceof SqlCommand.MoveSequences move) {
+      return database.sequences().move(move.moves());
+    } else if (command instanceof SqlCommand.AskDrawn && lease != null) {
+      return new SqlReply.HasDrawn(database.sequences().taken());
     } else if (command instanceof SqlCommand.Replace replace) {
       mastership().replace(replace.replica(), client, context.timestampMicros());
       return new SqlReply.Done();

@@ -49,6 +49,9 @@ final class ReplicatedState {
   /** The same for version 5. */
   Version5State version5OrNull;
 
+  /** Version 6 adds no state. */
+  boolean followsVersion6;
+
   /** Definitions in their order, each with its schema. */
   private final List<Definition> definitions = new ArrayList<>();
 
@@ -58,9 +61,13 @@ final class ReplicatedState {
 
   /** The version of the SQL rules that the group follows. */
   int rulesVersion() {
-    return version5OrNull != null
-        ? 5
-        : version4OrNull != null ? 4 : version3OrNull != null ? 3 : version2OrNull != null ? 2 : 1;
+    return followsVersion6
+        ? 6
+        : version5OrNull != null
+            ? 5
+            : version4OrNull != null
+                ? 4
+                : version3OrNull != null ? 3 : version2OrNull != null ? 2 : 1;
   }
 
   /** Whether one more definition can be remembered. */
@@ -188,6 +195,7 @@ final class ReplicatedState {
       state.version5OrNull = Version5State.read(in);
       state.locks.readShared(in);
     }
+    state.followsVersion6 = head.version() >= 6;
     in.end();
     return state;
   }

@@ -205,6 +205,12 @@ final class SchemaChanges {
     }
   }
 
+  /** Switches the group from version 5 to version 6. */
+  void upgradeTo6() {
+    state.followsVersion6 = true;
+    database.followVersion6();
+  }
+
   private void followVersion2(Version2State version2) throws SQLException, RefusedSql {
     List<EngineControl.Change> earlier =
         state.definitions().stream()
@@ -294,6 +300,9 @@ final class SchemaChanges {
       }
       if (state.version5OrNull != null) {
         database.followVersion5();
+      }
+      if (state.followsVersion6) {
+        database.followVersion6();
       }
     }
   }

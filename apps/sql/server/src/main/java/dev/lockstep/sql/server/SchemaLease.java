@@ -70,6 +70,7 @@ final class SchemaLease {
     this.database = database;
     this.state = state;
     grant = state.grantOrNull();
+    database.sequences().forgetTaken();
     marks.add(mark());
     try {
       outer = database.engine().controlOrNull().beginOuter();
@@ -111,6 +112,7 @@ final class SchemaLease {
         || command instanceof SqlCommand.BeginRead
         || command instanceof SqlCommand.ExecuteNow
         || command instanceof SqlCommand.Reserve
+        || command instanceof SqlCommand.MoveSequences
         || command instanceof SqlCommand.Verify
         || command instanceof SqlCommand.Pin
         || command instanceof SqlCommand.Publish

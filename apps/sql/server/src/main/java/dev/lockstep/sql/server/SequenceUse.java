@@ -1,10 +1,12 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.sql.message.DrawnRange;
+import dev.lockstep.sql.message.SequenceMove;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.Trait;
 import dev.lockstep.sql.server.engine.RowChanges;
 import dev.lockstep.sql.server.engine.SequenceState;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,5 +70,26 @@ final class SequenceUse {
       }
     }
     return needed;
+  }
+
+  /** Takes the sequences that a step has set out of its changes. */
+  static List<SequenceMove> takeMoves(RowChanges changes) {
+    List<SequenceMove> moves = new ArrayList<>();
+    changes
+        .sequences()
+        .forEach(
+            (name, to) ->
+                moves.add(
+                    new SequenceMove(
+                        name,
+                        place(Objects.requireNonNull(changes.sequencesBefore().get(name))),
+                        place(to))));
+    changes.sequences().clear();
+    changes.sequencesBefore().clear();
+    return moves;
+  }
+
+  private static SequenceMove.Place place(SequenceState state) {
+    return new SequenceMove.Place(state.value(), state.called());
   }
 }

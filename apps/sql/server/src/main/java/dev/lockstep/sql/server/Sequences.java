@@ -5,12 +5,15 @@ import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.DrawnRange;
+import dev.lockstep.sql.message.SequenceMove;
 import dev.lockstep.sql.message.SqlCommand;
+import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.SequenceState;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -36,7 +39,15 @@ final class Sequences implements Numbers {
   private final Map<String, Long> generations = new ConcurrentSkipListMap<>();
 
   private final Dialect dialect;
+
+  /** The last value that each has given since {@link #forgetTaken}. */
+  private final Map<String, Long> taken = new TreeMap<>();
+
   private String lastTaken = "";
+
+  /** A statement may draw reserved values of several sequences in any order. */
+  private boolean wasLastReserved;
+
   private long floor;
 
   Sequences(Dialect dialect) {
@@ -136,6 +147,7 @@ final class Sequences implements Numbers {
     SequenceState after = before.afterDrawing(count);
     states.put(sequence, after == null ? before.exhausted() : after);
     lastTaken = sequence;
+    taken.put(sequence, state(sequence).value());
     return first;
   }
 
@@ -146,6 +158,7 @@ final class Sequences implements Numbers {
     }
     try {
       String sequence = known(reserve.source());
+      wasLastReserved = true;
       return new SqlReply.Reserved(take(sequence, reserve.count()), state(sequence).increment());
     } catch (RefusedSql e) {
       return new SqlReply.Failed(e.failure());
@@ -154,6 +167,7 @@ final class Sequences implements Numbers {
 
   @Override
   public long draw(String source) throws RefusedSql {
+    wasLastReserved = false;
     return take(known(source), 1);
   }
 
@@ -171,6 +185,28 @@ final class Sequences implements Numbers {
         .forEach(name -> generations.computeIfPresent(name, (any, old) -> Math.max(old, floor)));
   }
 
+  /** A statement has called {@code setval}. Makes all of its moves, or none. */
+  SqlReply move(List<SequenceMove> moves) {
+    Map<String, SequenceState> moved = new TreeMap<>();
+    for (SequenceMove move : moves) {
+      SequenceState from = at(move.sequence(), move.from());
+      SequenceState to = at(move.sequence(), move.to());
+      if (from == null || to == null || !isStill(move.sequence(), from)) {
+        return new SqlReply.Failed(SqlFailure.conflict());
+      }
+      moved.put(move.sequence(), to);
+    }
+    set(moved);
+    return new SqlReply.Done();
+  }
+
+  private @Nullable SequenceState at(String sequence, SequenceMove.Place place) {
+    SequenceState now = states.get(sequence);
+    return now == null || place.value() < now.min() || place.value() > now.max()
+        ? null
+        : now.at(place.value(), place.isCalled());
+  }
+
   /** Whether a sequence goes on as it would have from an earlier state. */
   boolean isStill(String sequence, SequenceState earlier) {
     return states.containsKey(sequence) && state(sequence).continuesLike(earlier);
@@ -181,6 +217,7 @@ final class Sequences implements Numbers {
     Map<String, SequenceState> held = states();
     held.keySet().removeIf(name -> !isHeld(name));
     states.keySet().retainAll(now.keySet());
+    taken.keySet().retainAll(now.keySet());
     generations.keySet().retainAll(now.keySet());
     now.forEach(
         (name, state) -> {
@@ -210,6 +247,17 @@ final class Sequences implements Numbers {
           }
         });
     return new Drawn(values, values.containsKey(lastTaken) ? lastTaken : "");
+  }
+
+  /** A lease begins. */
+  void forgetTaken() {
+    taken.clear();
+  }
+
+  /** What the lease has drawn. */
+  Drawn taken() {
+    return new Drawn(
+        taken, taken.isEmpty() || (wasLastReserved && taken.size() > 1) ? "" : lastTaken);
   }
 
   Sequences copy() {

@@ -121,14 +121,17 @@ final class SqlEndpoint implements ClientListener.Handler {
           new SessionMessage.Voucher(
               vouch.transaction(), vouch.attempt(), locale, verification.signUpgradeTo4(locale)));
     } else if (decoded instanceof SessionMessage.Vouch vouch
-        && vouch.attempt() == SqlVoucher.UPGRADE_TO_5_ATTEMPT) {
+        && (vouch.attempt() == SqlVoucher.UPGRADE_TO_5_ATTEMPT
+            || vouch.attempt() == SqlVoucher.UPGRADE_TO_6_ATTEMPT)) {
       send(
           connection,
           new SessionMessage.Voucher(
               vouch.transaction(),
               vouch.attempt(),
               SqlVoucher.abstention(),
-              verification.signUpgradeTo5()));
+              vouch.attempt() == SqlVoucher.UPGRADE_TO_5_ATTEMPT
+                  ? verification.signUpgradeTo5()
+                  : verification.signUpgradeTo6()));
     } else if (decoded instanceof SessionMessage.Vouch vouch) {
       SpeculativeTransaction.Trial trial = speculation.trialOrNull(client, vouch);
       if (trial != null) {
@@ -178,10 +181,12 @@ final class SqlEndpoint implements ClientListener.Handler {
                 }
               }));
     } else if (message instanceof CommitteeMessage.Inquiry inquiry) {
-      Standing standing = workspaces.standing();
-      if (standing != null) {
-        send(connection, new CommitteeMessage.Report(inquiry.number(), standing).encode());
-      }
+      report(connection, inquiry.number());
+    } else if (message instanceof CommitteeMessage.Drain drain
+        && rights.of(connection).mayWrite()) {
+      workspaces.drain(
+          new TransactionKey(uuid(connection.client()), drain.transaction()),
+          () -> report(connection, drain.number()));
     } else if (message instanceof CommitteeMessage.Listen listen) {
       if (workspaces.standing() != null) {
         speculation
@@ -191,6 +196,13 @@ final class SqlEndpoint implements ClientListener.Handler {
       }
     } else {
       badMessages.increment();
+    }
+  }
+
+  private void report(ClientConnection connection, long number) {
+    Standing standing = speculation.workspaces().standing();
+    if (standing != null) {
+      send(connection, new CommitteeMessage.Report(number, standing).encode());
     }
   }
 

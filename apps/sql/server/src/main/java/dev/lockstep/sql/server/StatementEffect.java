@@ -12,7 +12,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -39,19 +38,15 @@ record StatementEffect(
     List<Notification> notifications) {
   private static final int TEXT_BYTES_MAX = 1 << 20;
 
-  /** The locks that {@code FOR UPDATE} and the like have taken. */
-  Set<RowLock> explicitLocks() {
-    return changes.locks().stream()
-        .filter(lock -> lock.mode() != RowLock.Mode.WRITE && lock.mode() != RowLock.Mode.REFERENCE)
-        .collect(Collectors.toSet());
-  }
-
   /**
    * Whether it is a {@code LOCK TABLE} that holds up inserts, of which the order remembers no
    * locks.
    */
   boolean keepsWritersOut() {
-    return !lasting.isEmpty() && !explicitLocks().isEmpty();
+    return !lasting.isEmpty()
+        && changes.locks().stream()
+            .anyMatch(
+                lock -> lock.mode() != RowLock.Mode.WRITE && lock.mode() != RowLock.Mode.REFERENCE);
   }
 
   /** The tables that it has written or locked. */
@@ -61,6 +56,7 @@ record StatementEffect(
     return used;
   }
 
+  /** The version comes first, because clients compare effects without it. */
   byte[] encode() {
     ByteWriter out =
         new ByteWriter()

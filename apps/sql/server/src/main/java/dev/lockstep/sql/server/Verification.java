@@ -75,11 +75,13 @@ public final class Verification implements AutoCloseable {
   private final ExecutorService thread;
   private final Map<Long, String> reports = new LinkedHashMap<>();
   private volatile BiConsumer<UUID, SessionMessage.Digest> send = (client, digest) -> {};
+
   private final Map<UUID, Integer> reading = new HashMap<>();
   private byte[] upgradeSignature;
   private byte[] upgradeTo3Signature;
   private byte[] upgradeTo4Signature;
   private byte[] upgradeTo5Signature;
+  private byte[] upgradeTo6Signature;
   private final Fingerprints fingerprints = new Fingerprints();
 
   /**
@@ -297,6 +299,14 @@ public final class Verification implements AutoCloseable {
     return upgradeTo5Signature;
   }
 
+  /** Says that this replica can follow version 6. Any thread. */
+  synchronized byte[] signUpgradeTo6() {
+    if (upgradeTo6Signature == null) {
+      upgradeTo6Signature = signer.sign(SqlVoucher.upgradeTo6(cluster));
+    }
+    return upgradeTo6Signature;
+  }
+
   /** Says that this replica can follow version 2 of the SQL rules. Any thread. */
   synchronized byte[] signUpgrade() {
     if (upgradeSignature == null) {
@@ -341,7 +351,9 @@ public final class Verification implements AutoCloseable {
                         members)
                     : command instanceof SqlCommand.UpgradeTo5 upgrade
                         ? valid(SqlVoucher.upgradeTo5(name), upgrade.signatures(), members)
-                        : 0;
+                        : command instanceof SqlCommand.UpgradeTo6 upgrade
+                            ? valid(SqlVoucher.upgradeTo6(name), upgrade.signatures(), members)
+                            : 0;
     return valid >= members.size() - (isNew ? members.faults() : 0);
   }
 

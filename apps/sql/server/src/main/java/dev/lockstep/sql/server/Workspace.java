@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One transaction on one replica of its committee: an engine transaction, and the chain of the
- * effects that it holds. One thread at a time.
+ * effects that it holds. One thread at a time, but others may ask for its session while it is
+ * prepared. The monitor keeps them apart.
  */
 @NullMarked
 final class Workspace {
@@ -32,6 +33,7 @@ final class Workspace {
   private static final int DEPTH_AHEAD_MAX = 8;
 
   private final PostgresWorkspaces engines;
+  private final WorkspaceHost host;
   private final List<Link> chain =
       new ArrayList<>(List.of(new Link(Certificate.start(), Map.of())));
 
@@ -40,10 +42,21 @@ final class Workspace {
 
   private volatile @Nullable PostgresWorkspace engine;
   private long snapshot = Header.NO_SNAPSHOT;
-  private boolean isRestored;
 
-  Workspace(PostgresWorkspaces engines) {
+  /**
+   * Whether the engine lacks locks of its effects, which were restored or have lost their session.
+   */
+  private volatile boolean lacksLocks;
+
+  /** The replica's at the first effect. */
+  private long tenure;
+
+  private boolean commitsUnprepared;
+  private long aliveNanos = System.nanoTime();
+
+  Workspace(PostgresWorkspaces engines, WorkspaceHost host) {
     this.engines = engines;
+    this.host = host;
   }
 
   /** Takes the snapshot on which all its statements run. */
@@ -82,7 +95,60 @@ final class Workspace {
    * locks.
    */
   boolean hasTenure() {
-    return count() > 0 && !isRestored;
+    return count() > 0 && !lacksLocks;
+  }
+
+  /**
+   * Whether it has had all its locks until now, and so has every transaction of this tenure whose
+   * commit may be on its way. Until {@link #withdraw}, those that prepare later make sure of that
+   * again.
+   */
+  boolean prepare() {
+    host.prepared().add(this);
+    long now = System.nanoTime();
+    if (!hasTenure() || !wasAliveAt(now)) {
+      withdraw();
+      return false;
+    }
+    host.prepared().forEach(each -> each.endTenureUnlessAliveAt(now));
+    return tenure == host.tenure();
+  }
+
+  /** An earlier client commits what was endorsed without preparing it. */
+  void onEndorsed(boolean followsVersion6) {
+    commitsUnprepared |= !followsVersion6;
+  }
+
+  /** Before locks are freed although its client may still commit it. */
+  void giveUpLocks() {
+    if (hasTenure() && (commitsUnprepared || isPrepared())) {
+      host.endTenure();
+    }
+  }
+
+  private boolean isPrepared() {
+    return host.prepared().contains(this);
+  }
+
+  /** Its client will not commit it without preparing it again, or the tenure has ended. */
+  synchronized void withdraw() {
+    host.prepared().remove(this);
+  }
+
+  private synchronized void endTenureUnlessAliveAt(long nanos) {
+    if (isPrepared() && !wasAliveAt(nanos)) {
+      host.endTenure();
+      withdraw();
+    }
+  }
+
+  /** One question to the session serves all who have been waiting for the answer. */
+  private synchronized boolean wasAliveAt(long nanos) {
+    if (!lacksLocks && aliveNanos - nanos <= 0) {
+      aliveNanos = System.nanoTime();
+      lacksLocks = !Objects.requireNonNull(engine).isAlive();
+    }
+    return !lacksLocks;
   }
 
   /** Undoes the effects after a position; false if it does not have those before. */
@@ -161,12 +227,14 @@ final class Workspace {
       sequences = new TreeMap<>(sequences);
       sequences.putAll(set);
     }
+    tenure = count() == 0 ? host.tenure() : tenure;
     chain.add(new Link(Certificate.link(digest(), effect), sequences));
-    isRestored |= wasRestored;
+    lacksLocks |= wasRestored;
   }
 
   /** Frees its locks. Only a pinned snapshot stays. */
   void undoAll() {
+    withdraw();
     PostgresWorkspace open = engine;
     if (open == null || snapshot == Header.NO_SNAPSHOT) {
       end();
@@ -180,15 +248,22 @@ final class Workspace {
     }
   }
 
-  void commit() throws SQLException {
+  synchronized void commit() throws SQLException {
     try {
       Objects.requireNonNull(engine).commit();
+    } catch (SQLException e) {
+      host.endTenure();
+      throw e;
     } finally {
+      withdraw();
       end();
     }
   }
 
+  /** The order may still write its rows if it is prepared. */
   void end() {
+    endTenureUnlessAliveAt(System.nanoTime());
+    withdraw();
     PostgresWorkspace open = engine;
     engine = null;
     snapshot = Header.NO_SNAPSHOT;
@@ -201,6 +276,6 @@ final class Workspace {
   private void forget() {
     chain.subList(1, chain.size()).clear();
     savepoints.clear();
-    isRestored = false;
+    lacksLocks = false;
   }
 }

@@ -2,6 +2,8 @@ package dev.lockstep.sql.server;
 
 import dev.lockstep.sql.message.Drawn;
 import java.security.SecureRandom;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -13,6 +15,7 @@ final class WorkspaceHost {
   private static final SecureRandom TENURES = new SecureRandom();
 
   private final Overlaps overlaps = new Overlaps();
+  private final Set<Workspace> prepared = ConcurrentHashMap.newKeySet();
   private volatile long announced;
   private volatile long expected;
   private volatile long tenure = newTenure();
@@ -40,6 +43,11 @@ final class WorkspaceHost {
   /** The same with any commit that is under way. */
   long versionAtMost() {
     return expected;
+  }
+
+  /** Those whose commits may be on their way; see {@link Workspace#prepare}. */
+  Set<Workspace> prepared() {
+    return prepared;
   }
 
   Overlaps overlaps() {

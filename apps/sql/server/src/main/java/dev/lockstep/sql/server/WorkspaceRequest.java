@@ -4,6 +4,7 @@ import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.CommitteeMessage.End;
 import dev.lockstep.sql.message.CommitteeMessage.Header;
+import dev.lockstep.sql.message.CommitteeMessage.Prepare;
 import dev.lockstep.sql.message.CommitteeMessage.Reply;
 import dev.lockstep.sql.message.CommitteeMessage.Request;
 import dev.lockstep.sql.message.CommitteeMessage.Restore;
@@ -75,9 +76,10 @@ final class WorkspaceRequest {
         request.work() instanceof Restore
             || (request.work() instanceof Rewind rewind && rewind.mayCommit())
             || (request.work() instanceof End end && end.mayCommit());
-    if (mayCommit && workspace.hasTenure() && workspace.count() > request.from().count()) {
-      host.endTenure();
+    if (mayCommit && workspace.count() > request.from().count()) {
+      workspace.giveUpLocks();
     }
+    workspace.withdraw();
     if (request.work() instanceof End) {
       workspace.end();
       return Reply.of(request, State.DONE);
@@ -89,8 +91,11 @@ final class WorkspaceRequest {
       return Reply.of(request, State.LOST);
     } else if (request.work() instanceof Restore restore) {
       return Reply.of(request, restore(restore.certificate()));
+    } else if (request.work() instanceof Prepare && !workspace.prepare()) {
+      workspace.undoAll();
+      return Reply.of(request, State.LOST);
     } else if (request.work() instanceof Run run) {
-      return endorsed(run(run, version));
+      return endorsed(run(run, version), header.followsVersion6() && run.call().isLast());
     }
     return Reply.of(request, State.DONE);
   }
@@ -113,10 +118,14 @@ final class WorkspaceRequest {
     }
   }
 
-  private @Nullable Reply endorsed(@Nullable Reply reply) {
+  private @Nullable Reply endorsed(@Nullable Reply reply, boolean prepares) {
     if (reply == null || !(reply.result() instanceof StepResult.Wrote)) {
       return reply;
+    } else if (prepares && workspace.hasTenure() && !workspace.prepare()) {
+      workspace.undoAll();
+      return Reply.of(request, State.AGAIN);
     }
+    workspace.onEndorsed(request.header().followsVersion6());
     long tenure = workspace.hasTenure() ? host.tenure() : Endorsement.NO_TENURE;
     return new Reply(
         reply.state(),
@@ -139,7 +148,8 @@ final class WorkspaceRequest {
       return State.GONE;
     }
     if (effects.stream()
-        .anyMatch(effect -> database.history().conflicts(effect, certificate.tenure()))) {
+        .anyMatch(
+            effect -> database.history().hasForeignSince(effect.version(), certificate.tenure()))) {
       return State.GONE;
     }
     PostgresWorkspace engine =
@@ -148,7 +158,7 @@ final class WorkspaceRequest {
     try {
       for (int i = 0; i < effects.size(); i++) {
         StatementEffect effect = effects.get(i);
-        engine.restore(effect.changes(), effect.explicitLocks());
+        engine.transaction().control().apply(effect.changes());
         if (!effect.lasting().isEmpty()) {
           engine.transaction().execute(effect.lasting(), List.of(), 0, SqlStatement.Keys.NONE);
         }

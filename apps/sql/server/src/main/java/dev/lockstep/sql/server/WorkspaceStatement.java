@@ -14,6 +14,7 @@ import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.Notes;
 import dev.lockstep.sql.message.Notification;
 import dev.lockstep.sql.message.ResultHash;
+import dev.lockstep.sql.message.SequenceMove;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlStep;
@@ -383,6 +384,8 @@ final class WorkspaceStatement {
       int room)
       throws SQLException {
     RowChanges rows = trace.rows();
+    List<SequenceMove> moves =
+        header.followsVersion6() && !header.isAlone() ? SequenceUse.takeMoves(rows) : List.of();
     boolean writes =
         !rows.tables().isEmpty() || !rows.sequences().isEmpty() || !trace.notifications().isEmpty();
     boolean hasEffect =
@@ -418,7 +421,8 @@ final class WorkspaceStatement {
                 ? List.of()
                 : step.has(Trait.CATCHES)
                     ? List.of(Notes.ALL_TABLES)
-                    : List.copyOf(engine.tables()));
+                    : List.copyOf(engine.tables()),
+            moves);
     StepResult result = step.batch() ? new StepResult.Batch(results) : results.get(0);
     if (!hasEffect) {
       return reply(result, notes);
@@ -523,7 +527,8 @@ final class WorkspaceStatement {
             List.of(),
             Drawn.NONE,
             List.of(),
-            header.isolation() == Isolation.SERIALIZABLE ? List.of(Notes.ALL_TABLES) : List.of()));
+            header.isolation() == Isolation.SERIALIZABLE ? List.of(Notes.ALL_TABLES) : List.of(),
+            List.of()));
   }
 
   private Reply reply(StepResult result, Notes notes) {

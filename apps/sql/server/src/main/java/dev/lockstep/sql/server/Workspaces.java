@@ -6,7 +6,6 @@ import dev.lockstep.sql.message.CommitteeMessage.End;
 import dev.lockstep.sql.message.CommitteeMessage.Header;
 import dev.lockstep.sql.message.CommitteeMessage.Reply;
 import dev.lockstep.sql.message.CommitteeMessage.Request;
-import dev.lockstep.sql.message.CommitteeMessage.Restore;
 import dev.lockstep.sql.message.CommitteeMessage.Run;
 import dev.lockstep.sql.message.CommitteeMessage.State;
 import dev.lockstep.sql.message.CommitteeMessage.Turn;
@@ -17,6 +16,7 @@ import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.Standing;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.engine.Engine;
+import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -59,11 +59,13 @@ final class Workspaces implements AutoCloseable {
   /** How long the order waits for a statement that begins at a pin. By then it has its snapshot. */
   private static final long HEAD_START_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /**
-   * How long statements wait for transactions to get back the locks that the order has taken from
-   * them.
-   */
-  private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(3);
+  /** How long a {@link #drain} waits for a writer that does nothing. */
+  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** How long new transactions wait after a drain for the command that it was for. */
+  private static final long AFTER_DRAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private record Drain(TransactionKey own, long untilNanos, Runnable done) {}
 
   /**
    * Of a snapshot that no request has asked for. Replicas outside the committee keep it in case
@@ -73,7 +75,7 @@ final class Workspaces implements AutoCloseable {
 
   private final class Slot {
     private final TransactionKey key;
-    private final Workspace workspace = new Workspace(database.workspaces());
+    private final Workspace workspace = new Workspace(database.workspaces(), host);
     private final long madeNanos = System.nanoTime();
     private @Nullable WorkspaceOwner owner;
     private @Nullable WorkspaceTask task;
@@ -84,17 +86,25 @@ final class Workspaces implements AutoCloseable {
     private long pinnedVersion;
     private int attempt;
 
-    /** Leads to its client. */
-    private @Nullable Consumer<Reply> replies;
+    /** Whether it has written or locked rows. */
+    private boolean writes;
 
-    /** Whether the order has taken its locks, and its client has not restored them yet. */
-    private boolean isDisplaced;
+    /** When its last request began or ended. */
+    private long usedNanos = madeNanos;
 
     /** How many other statements need its present one undone. */
     private int pauses;
 
     Slot(TransactionKey key) {
       this.key = key;
+    }
+
+    /** A statement that runs may be about to become a writer. */
+    boolean isBusyWriter(long now) {
+      boolean isRecent = now - usedNanos < IDLE_NANOS;
+      return running == null
+          ? writes && isRecent && workspace.count() > 0
+          : writes || (isRecent && !running.request.header().isReadOnly());
     }
   }
 
@@ -111,11 +121,11 @@ final class Workspaces implements AutoCloseable {
   private final Map<TransactionKey, Slot> slots = new LinkedHashMap<>();
   private final Set<TransactionKey> over = new LinkedHashSet<>();
 
+  private final List<Drain> drains = new ArrayList<>();
   private volatile @Nullable Standing standing;
 
   private boolean isLeased;
-  private boolean hasDisplaced;
-  private long returnUntilNanos = System.nanoTime();
+  private long drainedUntilNanos = System.nanoTime();
   private boolean isHeld;
   private boolean isVerified = true;
   private boolean isTicking;
@@ -196,7 +206,7 @@ final class Workspaces implements AutoCloseable {
     if (request.attempt() > taker.attempt) {
       taker.attempt = request.attempt();
       taker.owner = owner;
-      taker.replies = task.replies;
+
       setTask(taker, task);
       if (!taker.hasThread && !isClosed) {
         taker.hasThread = true;
@@ -284,11 +294,15 @@ final class Workspaces implements AutoCloseable {
         task.reset(WorkspaceTask.Stop.INTERRUPTED);
         slot.running = refusal == null ? task : null;
         version = versionFor(slot, task);
+        slot.usedNanos = System.nanoTime();
+        slot.writes &= task.request.from().count() > 0;
       }
       Reply reply =
           refusal == null ? carryOut(slot, task, version) : Reply.of(task.request, refusal);
       synchronized (this) {
         slot.running = null;
+        slot.usedNanos = System.nanoTime();
+        slot.writes |= reply != null && reply.notes().has(Notes.Flag.PUBLISHES);
         if (reply != null && task.equals(slot.task)) {
           setTask(slot, null);
         }
@@ -320,10 +334,15 @@ final class Workspaces implements AutoCloseable {
   private @Nullable State awaitTurn(Slot slot, WorkspaceTask task) {
     Request request = task.request;
     long since = System.nanoTime();
+    boolean isTold = false;
     while (task.equals(slot.task)) {
       Standing now = standing();
-      boolean waits =
-          isHeld || host.overlaps().isOpen() || slot.pauses > 0 || awaitsDisplaced(slot, request);
+      boolean awaitsDrain = awaitsDrain(request);
+      if (awaitsDrain && !isTold) {
+        isTold = true;
+        reply(task, Reply.of(request, State.WAITING));
+      }
+      boolean waits = isHeld || host.overlaps().isOpen() || slot.pauses > 0 || awaitsDrain;
       if (request.work() instanceof End && !isHeld) {
         return null;
       } else if (!waits && now != null) {
@@ -355,24 +374,45 @@ final class Workspaces implements AutoCloseable {
     return null;
   }
 
-  /**
-   * Whether a request could take a lock that another transaction is about to get back. Notes when
-   * its own has.
-   */
-  private boolean awaitsDisplaced(Slot slot, Request request) {
-    if (slot.isDisplaced
-        && !isHeld
-        && !(request.work() instanceof Restore)
-        && slot.workspace.count() >= request.from().count()) {
-      slot.isDisplaced = false;
-      notifyAll();
-    }
-    return System.nanoTime() - returnUntilNanos < 0
+  /** Whether a request could make one more writer for a {@link #drain} to wait for. */
+  private boolean awaitsDrain(Request request) {
+    return (!drains.isEmpty() || System.nanoTime() - drainedUntilNanos < 0)
         && !isLeased
         && request.work() instanceof Run run
-        && run.turn() != Turn.QUERY
-        && !slot.isDisplaced
-        && slots.values().stream().anyMatch(other -> other.isDisplaced);
+        && run.turn() == Turn.LEAD
+        && request.from().count() == 0
+        && !request.header().isReadOnly();
+  }
+
+  /**
+   * Holds new transactions back, and waits for a bounded time until no other writer is busy. Any
+   * thread.
+   */
+  synchronized void drain(TransactionKey own, Runnable done) {
+    long now = System.nanoTime();
+    if (drains.size() < settings.transactionsMax()) {
+      drains.add(new Drain(own, now + CommitteeMessage.Drain.NANOS_MAX, done));
+      answerDrains(now);
+    } else {
+      done.run();
+    }
+  }
+
+  private void answerDrains(long now) {
+    for (Drain drain : List.copyOf(drains)) {
+      if (now - drain.untilNanos > 0
+          || slots.values().stream()
+              .noneMatch(slot -> !slot.key.equals(drain.own) && slot.isBusyWriter(now))) {
+        drains.remove(drain);
+        drainedUntilNanos = now + AFTER_DRAIN_NANOS;
+        drain.done.run();
+      }
+    }
+  }
+
+  /** The order has executed a command for which a {@link #drain} may have been. */
+  synchronized void endDrain() {
+    drainedUntilNanos = System.nanoTime();
   }
 
   private @Nullable Reply carryOut(Slot slot, WorkspaceTask task, long version) {
@@ -395,10 +435,10 @@ final class Workspaces implements AutoCloseable {
         unpause(waiting);
       }
     } catch (DatabaseBroken e) {
-      onBroken.accept(e);
+      onFailure(slot, e);
     } catch (SQLException e) {
       if (database.engine().kindOf(e) == Engine.FailureKind.FATAL) {
-        onBroken.accept(new DatabaseBroken("the database failed", e));
+        onFailure(slot, new DatabaseBroken("the database failed", e));
       } else if (database.engine().kindOf(e) == Engine.FailureKind.STATEMENT) {
         return lost(
             slot,
@@ -413,6 +453,16 @@ final class Workspaces implements AutoCloseable {
     }
     undo(slot);
     return Reply.of(task.request, State.AGAIN);
+  }
+
+  /** A session that the server has ended takes only its own transaction with it. */
+  private void onFailure(Slot slot, DatabaseBroken failure) {
+    PostgresWorkspace engine = slot.workspace.engineOrNull();
+    if (engine == null || engine.isAlive()) {
+      onBroken.accept(failure);
+    } else {
+      LOG.warn("replica {}: the database has ended the session of {}", self, slot.key, failure);
+    }
   }
 
   /**
@@ -444,18 +494,9 @@ final class Workspaces implements AutoCloseable {
   }
 
   /** Frees the locks of a transaction that has not asked for that. */
-  private void undo(Slot slot) {
-    if (slot.workspace.hasTenure()) {
-      host.endTenure();
-    }
+  private static void undo(Slot slot) {
+    slot.workspace.giveUpLocks();
     slot.workspace.undoAll();
-  }
-
-  /** The same for the order. The client is asked to restore it once that is done. */
-  private void displace(Slot slot) {
-    slot.isDisplaced |= slot.workspace.count() > 0 && !slot.isLeased;
-    hasDisplaced |= slot.isDisplaced;
-    undo(slot);
   }
 
   /** Ends statements that are to stop or must not wait, and transactions whose clients are gone. */
@@ -472,6 +513,7 @@ final class Workspaces implements AutoCloseable {
           running.add(slot.running);
         }
       }
+      answerDrains(now);
     }
     try {
       Set<Integer> blocked =
@@ -487,7 +529,7 @@ final class Workspaces implements AutoCloseable {
     running.forEach(WorkspaceTask::cancelIfStopped);
   }
 
-  /** A client that comes back can restore it. */
+  /** Ends a transaction whose client is gone. */
   private void expire(Slot slot) {
     if (slot.attempt != Request.UNANSWERED && !isClosed) {
       Header header =
@@ -499,7 +541,8 @@ final class Workspaces implements AutoCloseable {
               Header.NO_SNAPSHOT,
               0,
               0,
-              0);
+              0,
+              false);
       slot.attempt = Request.UNANSWERED;
       setTask(
           slot,
@@ -541,15 +584,7 @@ final class Workspaces implements AutoCloseable {
     isHeld = false;
     host.settle(
         now == null ? 0 : now.version(), lease == null || now == null ? Drawn.NONE : lease.drawn());
-    if (hasDisplaced && !isLeased) {
-      hasDisplaced = false;
-      returnUntilNanos = System.nanoTime() + RETURN_NANOS;
-      slots.values().stream()
-          .filter(slot -> slot.isDisplaced && slot.replies != null)
-          .forEach(
-              slot ->
-                  Objects.requireNonNull(slot.replies).accept(Reply.displaced(slot.key.number())));
-    }
+
     notifyAll();
   }
 
@@ -646,7 +681,7 @@ final class Workspaces implements AutoCloseable {
   void giveWay() {
     List<Slot> all = held();
     synchronized (this) {
-      all.stream().filter(slot -> slot.workspace.mayHoldLocks()).forEach(this::displace);
+      all.stream().filter(slot -> slot.workspace.mayHoldLocks()).forEach(Workspaces::undo);
     }
   }
 
@@ -667,8 +702,7 @@ final class Workspaces implements AutoCloseable {
 
   private synchronized void end(Predicate<Slot> ends) {
     for (Slot slot : slots.values().stream().filter(ends).toList()) {
-      slot.isDisplaced &=
-          slot.workspace.snapshot() == Header.NO_SNAPSHOT; // nothing restores a snapshot
+
       slot.workspace.end();
       if (slot.owner == null) {
         slots.remove(slot.key);

@@ -11,12 +11,14 @@ import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.ExportRequest;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlCommand;
+import dev.lockstep.sql.message.SqlCommand.AskDrawn;
 import dev.lockstep.sql.message.SqlCommand.Begin;
 import dev.lockstep.sql.message.SqlCommand.BeginRead;
 import dev.lockstep.sql.message.SqlCommand.CheckLock;
 import dev.lockstep.sql.message.SqlCommand.ExecuteNow;
 import dev.lockstep.sql.message.SqlCommand.Lease;
 import dev.lockstep.sql.message.SqlCommand.Lock;
+import dev.lockstep.sql.message.SqlCommand.MoveSequences;
 import dev.lockstep.sql.message.SqlCommand.Part;
 import dev.lockstep.sql.message.SqlCommand.Pin;
 import dev.lockstep.sql.message.SqlCommand.Publish;
@@ -32,6 +34,7 @@ import dev.lockstep.sql.message.SqlCommand.Upgrade;
 import dev.lockstep.sql.message.SqlCommand.UpgradeTo3;
 import dev.lockstep.sql.message.SqlCommand.UpgradeTo4;
 import dev.lockstep.sql.message.SqlCommand.UpgradeTo5;
+import dev.lockstep.sql.message.SqlCommand.UpgradeTo6;
 import dev.lockstep.sql.message.SqlCommand.Verify;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
@@ -58,7 +61,8 @@ class CommandNeedsTest {
               new SqlCommand.Properties(),
               new UpgradeTo3(Map.of()),
               new UpgradeTo4(HASH, Map.of()),
-              new UpgradeTo5(Map.of())),
+              new UpgradeTo5(Map.of()),
+              new UpgradeTo6(Map.of())),
           List.of(
               new BeginRead(1, ""),
               new Pin(1, 0),
@@ -80,12 +84,15 @@ class CommandNeedsTest {
               new Lease(Lease.Action.TAKE, 1, 0),
               new Publish(new Certificate(1, HASH, List.of(), Map.of()), List.of()),
               new Part(1, 0, 1, new byte[1]),
-              new Replace(0)),
+              new Replace(0),
+              new MoveSequences(List.of()),
+              new AskDrawn()),
           List.of(
               new Upgrade(SIGNED),
               new UpgradeTo3(SIGNED),
               new UpgradeTo4(HASH, SIGNED),
               new UpgradeTo5(SIGNED),
+              new UpgradeTo6(SIGNED),
               now("/* a /* b */ */ -- c\ndrop table t"),
               now("TRUNCATE t"),
               now("CREATE FUNCTION f(int) RETURNS int RETURN $1")));

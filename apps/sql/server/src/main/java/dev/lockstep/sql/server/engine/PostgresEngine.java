@@ -36,7 +36,12 @@ public final class PostgresEngine extends JdbcEngine {
   /** A schema that says that the database may be cleared. */
   private static final String MARK = EngineControl.OWN_SCHEMA;
 
+  /** How long a session may take to show that it is alive. */
+  static final int ALIVE_SECONDS = 10;
+
   private final String url;
+  private final Object witnessGuard = new Object();
+  private Connection witnessOrNull;
   private final PostgresServer serverOrNull;
   private final Properties properties = new Properties();
   private final PostgresControl control = new PostgresControl(this);
@@ -112,6 +117,32 @@ public final class PostgresEngine extends JdbcEngine {
     return control.names().ofResult(results, columns);
   }
 
+  /**
+   * A server that has restarted may have lost commits. It has ended all earlier sessions, so one of
+   * them stays open as a witness.
+   */
+  private void requireNoRestart() throws SQLException {
+    synchronized (witnessGuard) {
+      if (witnessOrNull == null) {
+        witnessOrNull = new Driver().connect(url, properties);
+      } else if (!witnessOrNull.isValid(ALIVE_SECONDS)) {
+        throw new SQLException("the server has restarted, or has ended an idle session", "08006");
+      }
+    }
+  }
+
+  private void closeWitness() {
+    synchronized (witnessGuard) {
+      try {
+        if (witnessOrNull != null) {
+          witnessOrNull.close();
+        }
+      } catch (SQLException e) {
+        // Its session is over either way.
+      }
+    }
+  }
+
   @SuppressWarnings("deprecation") // nothing else lists the types
   private Connection connect(Properties with) throws SQLException {
     Connection connection = new Driver().connect(url, with);
@@ -119,6 +150,12 @@ public final class PostgresEngine extends JdbcEngine {
       throw new SQLException(
           url + " is no address of a PostgreSQL database; it begins with jdbc:postgresql:",
           "08001");
+    }
+    try {
+      requireNoRestart();
+    } catch (SQLException e) {
+      connection.close();
+      throw e;
     }
     // The driver changes to binary results when a statement comes again, and reads some values
     // differently then.
@@ -412,6 +449,7 @@ public final class PostgresEngine extends JdbcEngine {
     }
     control.close();
     super.close();
+    closeWitness();
     if (serverOrNull != null) {
       serverOrNull.close();
     }

@@ -99,10 +99,6 @@ public final class PostgresWorkspace {
       WHERE l.pid = pg_catalog.pg_backend_pid() AND c.relkind IN ('r', 'p') AND"""
           + PostgresEngine.OURS;
 
-  /** {@link RowLock#keyOf} in SQL. */
-  private static final String KEY =
-      "(('x' || pg_catalog.left(pg_catalog.encode(pg_catalog.sha256(pg_catalog.convert_to(%s, 'UTF8')), 'hex'), 16))::bit(64)::int8 | 1)";
-
   private final PostgresControl control;
   private final PostgresTransaction transaction;
   private final JdbcConnection connection;
@@ -298,26 +294,14 @@ public final class PostgresWorkspace {
   }
 
   /**
-   * Writes the rows of a statement that ran elsewhere, and locks those that it has locked by their
-   * keys.
+   * Whether its session still answers. The server frees a transaction's locks unasked only when it
+   * ends the session, which then never answers again.
    */
-  public void restore(RowChanges changes, Set<RowLock> explicit) throws SQLException {
-    transaction.control().apply(changes);
-    Map<RowLock, List<RowLock>> byTable =
-        explicit.stream()
-            .filter(lock -> lock.key() != RowLock.WHOLE)
-            .collect(Collectors.groupingBy(lock -> lock.on(RowLock.WHOLE)));
-    for (Map.Entry<RowLock, List<RowLock>> each : byTable.entrySet()) {
-      String table = each.getKey().table();
-      connection.run(
-          "SELECT FROM %s WHERE %s IN (%s) FOR %s"
-              .formatted(
-                  table,
-                  KEY.formatted(LockTargets.text("", control.layout().locks().key(table))),
-                  each.getValue().stream()
-                      .map(lock -> "" + lock.key())
-                      .collect(Collectors.joining(", ")),
-                  each.getKey().mode().name().replace('_', ' ')));
+  public boolean isAlive() {
+    try {
+      return connection.jdbc().isValid(PostgresEngine.ALIVE_SECONDS);
+    } catch (SQLException e) {
+      return false;
     }
   }
 

@@ -108,8 +108,8 @@ class RoundTripsTest {
           """
           UTC           | SELECT n FROM item WHERE id = 1    | 2  | 2
           Europe/Berlin | SELECT n FROM item WHERE id = 1    | 6  | 8
-          UTC           | INSERT INTO item (n) VALUES (1)    | 10 | 18
-          Europe/Berlin | INSERT INTO item (n) VALUES (1)    | 10 | 18
+          UTC           | INSERT INTO item (n) VALUES (1)    | 12 | 18
+          Europe/Berlin | INSERT INTO item (n) VALUES (1)    | 12 | 18
           """)
   void aStatementThroughTheFront(String zone, String sql, int roundTrips, int statements)
       throws SQLException {
@@ -162,7 +162,7 @@ class RoundTripsTest {
       session.setAutoCommit(false);
       String update = "UPDATE item SET n = n + 1 WHERE id = ?";
       assertCost(
-          new Cost(24, 106),
+          new Cost(26, 106),
           () -> {
             session.execute(SqlStatement.of(update, 1));
             session.execute(SqlStatement.of("SELECT n FROM item WHERE id = ?", 1));
