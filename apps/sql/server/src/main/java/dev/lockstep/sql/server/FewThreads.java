@@ -1,8 +1,12 @@
 package dev.lockstep.sql.server;
 
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -17,12 +21,36 @@ final class FewThreads {
 
   private FewThreads() {}
 
-  /** Makes daemon threads, each with the next of these names. */
-  static ThreadFactory daemons(Supplier<String> names) {
+  /**
+   * Makes daemon threads, each with the next of these names.
+   *
+   * @param onError hears of whatever ends one of them
+   */
+  static ThreadFactory daemons(Supplier<String> names, Thread.UncaughtExceptionHandler onError) {
     return task -> {
       Thread thread = new Thread(task, names.get());
       thread.setDaemon(true);
+      thread.setUncaughtExceptionHandler(onError);
       return thread;
+    };
+  }
+
+  /** A timer whose thread also reports what a task has thrown, which the JDK's own keeps quiet. */
+  static ScheduledExecutorService timer(ThreadFactory factory) {
+    return new ScheduledThreadPoolExecutor(1, factory) {
+      @Override
+      protected void afterExecute(Runnable task, Throwable unused) {
+        Thread thread = Thread.currentThread();
+        try {
+          if (task instanceof Future<?> future && future.isDone() && !future.isCancelled()) {
+            future.get();
+          }
+        } catch (ExecutionException e) {
+          thread.getUncaughtExceptionHandler().uncaughtException(thread, e.getCause());
+        } catch (InterruptedException e) {
+          thread.interrupt();
+        }
+      }
     };
   }
 

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -91,19 +90,19 @@ final class Speculation implements AutoCloseable {
       Verification verification,
       SqlSettings settings,
       SpeculationBudget budget,
-      Consumer<DatabaseBroken> onBroken) {
-    workspaces = new Workspaces(self, database, verification, settings, budget, memory, onBroken);
+      Consumer<DatabaseBroken> onBroken,
+      Thread.UncaughtExceptionHandler onError) {
+    workspaces =
+        new Workspaces(self, database, verification, settings, budget, memory, onBroken, onError);
     this.self = self;
     this.budget = budget;
     this.database = database;
     this.onBroken = onBroken;
     early = new EarlySteps(budget);
-    timer =
-        Executors.newSingleThreadScheduledExecutor(
-            FewThreads.daemons(() -> "lockstep-" + self + "-sql-watch"));
+    timer = FewThreads.timer(FewThreads.daemons(() -> "lockstep-" + self + "-sql-watch", onError));
     AtomicInteger number = new AtomicInteger();
     ThreadFactory factory =
-        FewThreads.daemons(() -> "lockstep-" + self + "-sql-" + number.incrementAndGet());
+        FewThreads.daemons(() -> "lockstep-" + self + "-sql-" + number.incrementAndGet(), onError);
     threads = FewThreads.upTo(THREADS_MAX, factory);
     timer.scheduleWithFixedDelay(
         () -> sweep(System.nanoTime()), SWEEP_SECONDS, SWEEP_SECONDS, TimeUnit.SECONDS);
@@ -236,7 +235,21 @@ final class Speculation implements AutoCloseable {
     }
   }
 
+  /** An error stops the replica, whose end must not wait for this thread. */
   private void run(SpeculativeTransaction transaction) {
+    try {
+      runSteps(transaction);
+    } catch (RuntimeException | Error e) {
+      synchronized (this) {
+        transaction.markDead();
+        transaction.stopRunning();
+        notifyAll();
+      }
+      throw e;
+    }
+  }
+
+  private void runSteps(SpeculativeTransaction transaction) {
     while (true) {
       SpeculativeTransaction.Task task;
       synchronized (this) {

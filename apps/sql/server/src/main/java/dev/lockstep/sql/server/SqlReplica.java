@@ -123,7 +123,7 @@ public final class SqlReplica implements AutoCloseable {
               }
 
               @Override
-              public void onUnreproducible(String reason) {
+              public void onStopped(String reason) {
                 ending.complete(new Ending(Ending.Kind.STOPPED, reason));
               }
             },

@@ -70,8 +70,11 @@ public final class SqlService
     /** The database is not what that of the others is, as f+1 of them prove. */
     void onDiverged(String reason);
 
-    /** Replaying the log does not give what was acknowledged; another start would not help. */
-    default void onUnreproducible(String reason) {
+    /**
+     * Another start would not help: replaying the log does not give what was acknowledged, or a
+     * thread has met an internal error.
+     */
+    default void onStopped(String reason) {
       onBroken(reason);
     }
   }
@@ -142,7 +145,9 @@ public final class SqlService
             verification,
             settings,
             SpeculationBudget.ofThisProcess(),
-            this::onBroken);
+            this::onBroken,
+            this::onError);
+    verification.reportTo(this::onError);
     engine.clear();
     database.refresh();
 
@@ -151,7 +156,7 @@ public final class SqlService
     if (engine.controlOrNull() != null) {
       database.setLocale(engine.controlOrNull().locale());
     }
-    trials = new TrialLoads(self, engine.dialect(), database.locale(), this::load);
+    trials = new TrialLoads(self, engine.dialect(), database.locale(), this::load, this::onError);
     commands =
         new OrderedCommands(
             self, replicas, speculation, settings, verification, outcomes, new Running());
@@ -171,6 +176,16 @@ public final class SqlService
       broken = true;
       LOG.error("replica {}: {}", self, e.getMessage(), e);
       observer.onBroken(e.getMessage());
+    }
+  }
+
+  /** A replica that lacks one of its threads would only seem to take part. */
+  private void onError(Thread thread, Throwable error) {
+    broken = true;
+    try {
+      LOG.error("replica {}: internal error on {}", self, thread.getName(), error);
+    } finally {
+      observer.onStopped("internal error on " + thread.getName() + ": " + error);
     }
   }
 
@@ -207,7 +222,7 @@ public final class SqlService
     } catch (UnreproducibleException e) {
       broken = true;
       LOG.error("replica {}: {}", self, e.getMessage());
-      observer.onUnreproducible(e.getMessage());
+      observer.onStopped(e.getMessage());
       return broken().encode();
     }
   }

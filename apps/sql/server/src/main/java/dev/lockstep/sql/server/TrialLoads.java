@@ -59,14 +59,19 @@ final class TrialLoads implements AutoCloseable {
   private @Nullable Path folder;
   private @Nullable Engine scratch;
 
-  TrialLoads(int self, Dialect dialect, DatabaseLocale locale, Loader loader) {
+  TrialLoads(
+      int self,
+      Dialect dialect,
+      DatabaseLocale locale,
+      Loader loader,
+      Thread.UncaughtExceptionHandler onError) {
     this.self = self;
     this.dialect = dialect;
     this.locale = locale;
     this.loader = loader;
     thread =
         Executors.newSingleThreadExecutor(
-            FewThreads.daemons(() -> "lockstep-" + self + "-sql-trial"));
+            FewThreads.daemons(() -> "lockstep-" + self + "-sql-trial", onError));
   }
 
   /**

@@ -75,7 +75,8 @@ public final class Verification implements AutoCloseable {
   private final ExecutorService thread;
   private final Map<Long, String> reports = new LinkedHashMap<>();
   private volatile BiConsumer<UUID, SessionMessage.Digest> send = (client, digest) -> {};
-
+  private volatile Thread.UncaughtExceptionHandler onError =
+      Thread.currentThread().getThreadGroup();
   private final Map<UUID, Integer> reading = new HashMap<>();
   private byte[] upgradeSignature;
   private byte[] upgradeTo3Signature;
@@ -111,11 +112,9 @@ public final class Verification implements AutoCloseable {
     this.checker = checker;
     thread =
         Executors.newSingleThreadExecutor(
-            task -> {
-              Thread made = new Thread(task, "lockstep-" + self + "-sql-verify");
-              made.setDaemon(true);
-              return made;
-            });
+            FewThreads.daemons(
+                () -> "lockstep-" + self + "-sql-verify",
+                (dead, e) -> onError.uncaughtException(dead, e)));
   }
 
   /** Another one that checks signatures like this one, for a service of its own. */
@@ -134,6 +133,11 @@ public final class Verification implements AutoCloseable {
   /** Where digests go, to the client that asked for them. */
   void sendTo(BiConsumer<UUID, SessionMessage.Digest> sender) {
     send = sender;
+  }
+
+  /** Who hears of an unexpected error of its thread. */
+  void reportTo(Thread.UncaughtExceptionHandler handler) {
+    onError = handler;
   }
 
   /** Whether a client may have the database digested; not if much waits for it. */

@@ -3,8 +3,6 @@ package dev.lockstep.sql.server;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Watches over statements that the order wants done while transactions ahead of it hold locks. An
@@ -12,7 +10,6 @@ import org.slf4j.LoggerFactory;
  * back to a savepoint before. So when it takes long, all holders lose their locks.
  */
 final class Watch implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
 
   /** Much longer than engines wait for locks, and longer than most statements take. */
   private static final long PATIENCE_MILLIS = 2_000;
@@ -41,8 +38,6 @@ final class Watch implements AutoCloseable {
     }
     try {
       speculation.stopOthers(this::isOver);
-    } catch (RuntimeException e) {
-      LOG.error("transactions ahead of the order could not be stopped", e);
     } finally {
       speculation.resume();
       synchronized (this) {

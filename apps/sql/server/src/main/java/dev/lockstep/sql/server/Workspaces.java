@@ -30,7 +30,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -138,7 +137,8 @@ final class Workspaces implements AutoCloseable {
       SqlSettings settings,
       SpeculationBudget budget,
       MemoryGuard memory,
-      Consumer<DatabaseBroken> onBroken) {
+      Consumer<DatabaseBroken> onBroken,
+      Thread.UncaughtExceptionHandler onError) {
     this.self = self;
     this.database = database;
     this.verification = verification;
@@ -150,10 +150,9 @@ final class Workspaces implements AutoCloseable {
     threads =
         FewThreads.upTo(
             2 * settings.transactionsMax(),
-            FewThreads.daemons(() -> "lockstep-" + self + "-sql-work-" + number.incrementAndGet()));
-    timer =
-        Executors.newSingleThreadScheduledExecutor(
-            FewThreads.daemons(() -> "lockstep-" + self + "-sql-locks"));
+            FewThreads.daemons(
+                () -> "lockstep-" + self + "-sql-work-" + number.incrementAndGet(), onError));
+    timer = FewThreads.timer(FewThreads.daemons(() -> "lockstep-" + self + "-sql-locks", onError));
   }
 
   WorkspaceHost host() {
@@ -276,7 +275,20 @@ final class Workspaces implements AutoCloseable {
     }
   }
 
+  /** An error stops the replica, whose end must not wait for this thread. */
   private void serve(Slot slot) {
+    try {
+      serveTasks(slot);
+    } catch (RuntimeException | Error e) {
+      synchronized (this) {
+        slot.running = null;
+        notifyAll();
+      }
+      throw e;
+    }
+  }
+
+  private void serveTasks(Slot slot) {
     while (true) {
       WorkspaceTask task;
       State refusal;
@@ -523,7 +535,7 @@ final class Workspaces implements AutoCloseable {
       running.stream()
           .filter(task -> task.look(blocked, now))
           .forEach(task -> reply(task, Reply.of(task.request, State.WAITING)));
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException e) {
       LOG.debug("replica {} cannot tell which statements wait for locks", self, e);
     }
     running.forEach(WorkspaceTask::cancelIfStopped);

@@ -3,8 +3,11 @@ package dev.lockstep.sql.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.message.SqlStatement;
+import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.Engine.FailureKind;
@@ -12,6 +15,7 @@ import dev.lockstep.sql.server.engine.H2Engine;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
@@ -67,6 +71,28 @@ class LocalFailuresTest {
     assertThat(reply)
         .isInstanceOf(
             kind == FailureKind.STATEMENT ? SqlReply.Failed.class : SqlReply.Broken.class);
+  }
+
+  @Test
+  void anUnexpectedErrorOnTheThreadOfAStepStopsTheReplica() throws Exception {
+    UUID client = new UUID(3, 4);
+    replica.order(client, new SqlCommand.Begin(1, ""));
+    replica
+        .service
+        .speculation()
+        .operation(
+            client,
+            new SessionMessage.Operation(
+                1, 0, 0, true, new SqlStep.Execute(SqlStatement.of("SELECT 1"), List.of())),
+            1,
+            answer -> {
+              throw new IllegalStateException("a bug");
+            });
+    for (int i = 0; i < 500 && replica.stops.isEmpty(); i++) {
+      Thread.sleep(10);
+    }
+    assertThat(replica.stops).singleElement().asString().contains("internal error", "a bug");
+    assertThat(replica.run("SELECT 1")).isInstanceOf(SqlReply.Broken.class);
   }
 
   @ParameterizedTest

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -42,7 +43,7 @@ final class LoneReplica implements AutoCloseable {
   final SqlService service;
 
   /** Why it has stopped, if it has. */
-  final List<String> stops = new ArrayList<>();
+  final List<String> stops = new CopyOnWriteArrayList<>();
 
   long clockMicros = 1_700_000_000_000_000L;
   long numberFloor;

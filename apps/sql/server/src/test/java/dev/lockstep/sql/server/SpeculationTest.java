@@ -50,7 +50,8 @@ class SpeculationTest {
             new Verification(0, 0, new byte[0], any -> any, (replica, text, signature) -> true),
             SqlSettings.defaults(),
             budget,
-            broken::add);
+            broken::add,
+            (thread, error) -> broken.add(new DatabaseBroken(thread.getName(), error)));
   }
 
   @AfterEach

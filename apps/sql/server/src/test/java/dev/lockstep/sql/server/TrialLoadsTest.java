@@ -82,7 +82,12 @@ class TrialLoadsTest {
   void aTrialThatCannotBeMadeForTheKeptCheckpointIsAWarning() throws Exception {
     Path obstacle = Files.createFile(folder.resolve("file"));
     try (TrialLoads trials =
-        new TrialLoads(0, Dialect.H2, DatabaseLocale.C, (engine, file) -> {})) {
+        new TrialLoads(
+            0,
+            Dialect.H2,
+            DatabaseLocale.C,
+            (engine, file) -> {},
+            Thread.currentThread().getThreadGroup())) {
       trials.open(obstacle.resolve("trial"));
       awaitEnd(trials, 1);
       assertThat(trials.warnings()).singleElement().asString().contains("cannot make a trial load");
