@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The value that an application gave to a parameter marker, before it is fitted to the marker.
  *
- * <p>The engines' own drivers run the session in the program's time zone. Replicas run in UTC, so
- * this driver converts between local and zoned values itself.
+ * <p>The engines' own drivers run the session in the program's time zone. H2 runs in UTC, and a
+ * calendar can name another zone, so this driver converts between local and zoned values itself.
  *
  * @param parameter what is sent unless the marker calls for something else
  * @param converted a local date or time with its zone, or a zoned one as local time; null if the
- *     engine's conversion in UTC gives the same
+ *     engine's own conversion gives the same
  * @param typeName of the elements of an array, or of a {@code PGobject}; else null
  */
 @NullMarked
@@ -72,7 +72,8 @@ record Argument(SqlParameter parameter, @Nullable Object converted, @Nullable St
     } else {
       return null;
     }
-    if (zoned.getOffset().equals(ZoneOffset.UTC)) {
+    if (zoned.getOffset().equals(ZoneOffset.UTC)
+        && ZoneId.systemDefault().getRules().getOffset(zoned.toInstant()).equals(ZoneOffset.UTC)) {
       return null;
     } else if (value instanceof OffsetDateTime) {
       return zoned.toLocalDateTime();

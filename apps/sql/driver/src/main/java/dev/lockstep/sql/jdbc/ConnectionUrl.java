@@ -24,7 +24,8 @@ import java.util.TreeMap;
  * @param timeoutMillis how long a call waits for the group
  * @param readOnly whether connections begin as read-only
  * @param schemaOrNull in which names are sought at first
- * @param transactionalDdl whether definitions are a part of their transactions
+ * @param transactionalDdlOrNull whether definitions are a part of their transactions; null for
+ *     wherever the group can do that
  */
 record ConnectionUrl(
     String text,
@@ -34,7 +35,7 @@ record ConnectionUrl(
     int timeoutMillis,
     boolean readOnly,
     String schemaOrNull,
-    boolean transactionalDdl) {
+    Boolean transactionalDdlOrNull) {
 
   static final String PREFIX = "jdbc:lockstep:";
   static final String TIMEOUT = "timeoutMillis";
@@ -101,7 +102,9 @@ record ConnectionUrl(
         timeout(properties.get(TIMEOUT)),
         truth(READ_ONLY, properties.get(READ_ONLY)),
         properties.get(SCHEMA),
-        truth(TRANSACTIONAL_DDL, properties.get(TRANSACTIONAL_DDL)));
+        properties.containsKey(TRANSACTIONAL_DDL)
+            ? truth(TRANSACTIONAL_DDL, properties.get(TRANSACTIONAL_DDL))
+            : null);
   }
 
   private static Path folder(String text) throws SQLException {

@@ -104,9 +104,9 @@ final class EngineMetaData implements InvocationHandler {
       case "getURL":
         return url.text();
       case "dataDefinitionCausesTransactionCommit":
-        return !url.transactionalDdl();
+        return !connection.hasTransactionalDdl();
       case "supportsDataDefinitionAndDataManipulationTransactions":
-        return url.transactionalDdl();
+        return connection.hasTransactionalDdl();
       case "isReadOnly":
         return connection.isReadOnly();
       case "supportsTransactionIsolationLevel":

@@ -6,6 +6,7 @@ import dev.lockstep.sql.jdbc.refused.NoClientInfo;
 import dev.lockstep.sql.jdbc.refused.Refusal;
 import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.Isolation;
+import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
@@ -20,6 +21,8 @@ import java.sql.SQLWarning;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.sql.Types;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -38,6 +41,7 @@ final class LockstepConnection implements MemoryLobs, NoClientInfo {
   private final ConnectionUrl url;
   private final Runnable onClose;
   private final MarkerTypes markerTypes;
+  private final boolean hasTransactionalDdl;
   private int timeoutMillis;
   private int savepoints;
   private String catalogOrNull;
@@ -46,13 +50,18 @@ final class LockstepConnection implements MemoryLobs, NoClientInfo {
    * @param onClose run once, when the connection is closed or aborted
    */
   LockstepConnection(SqlClient client, ConnectionUrl url, Runnable onClose) throws SQLException {
+    hasTransactionalDdl =
+        url.transactionalDdlOrNull() == null
+            ? client.has(Ability.SCHEMA_LEASE)
+            : url.transactionalDdlOrNull();
+    boolean sendsZone = client.has(Ability.SESSION_SCOPES);
     session = client.openSession();
     markerTypes = new MarkerTypes(session);
     this.url = url;
     this.onClose = onClose;
     timeoutMillis = url.timeoutMillis();
     session.setTimeoutMillis(timeoutMillis);
-    if (url.transactionalDdl()) {
+    if (hasTransactionalDdl) {
       session.useTransactionalDdl();
     }
     if (url.readOnly()) {
@@ -61,6 +70,24 @@ final class LockstepConnection implements MemoryLobs, NoClientInfo {
     if (url.schemaOrNull() != null) {
       session.setSchema(url.schemaOrNull());
     }
+    Map<String, String> zone = Map.of("timezone", zoneOfProgram());
+    if (sendsZone && SessionScope.hasZone(zone)) {
+      session.setSchema(new SessionScope(List.of(session.schema()), zone, false).text());
+    }
+  }
+
+  /** PostgreSQL counts an offset in the name of a zone westwards. */
+  private static String zoneOfProgram() {
+    ZoneId zone = ZoneId.systemDefault().normalized();
+    if (zone instanceof ZoneOffset offset) {
+      int seconds = offset.getTotalSeconds();
+      return seconds == 0 ? "UTC" : "UTC" + ZoneOffset.ofTotalSeconds(-seconds).getId();
+    }
+    return zone.getId();
+  }
+
+  boolean hasTransactionalDdl() {
+    return hasTransactionalDdl;
   }
 
   void checkOpen() throws SQLException {

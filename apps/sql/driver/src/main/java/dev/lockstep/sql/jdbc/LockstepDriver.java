@@ -94,7 +94,10 @@ public final class LockstepDriver implements Driver {
       info(ConnectionUrl.READ_ONLY, "false", "Whether connections begin as read-only."),
       info(ConnectionUrl.SCHEMA, null, "The schema in which names are sought at first."),
       info(ConnectionUrl.VARIANT, "optimised", "Of the protocol: optimised or standard."),
-      info(ConnectionUrl.TRANSACTIONAL_DDL, "false", "Whether DDL is part of its transaction.")
+      info(
+          ConnectionUrl.TRANSACTIONAL_DDL,
+          null,
+          "Whether DDL is part of its transaction, as it is by default on PostgreSQL.")
     };
   }
 

@@ -451,7 +451,7 @@ class LockstepConnectionTest {
   }
 
   @Test
-  void connectingAndPreparingSendNothing() throws SQLException {
+  void preparingSendsNothing() throws SQLException {
     try (Connection idle = connect()) {
       idle.setAutoCommit(false);
       for (int i = 0; i < 30; i++) {
