@@ -6,6 +6,7 @@ import dev.lockstep.storage.Scrub;
 import dev.lockstep.storage.rolling.Change;
 import dev.lockstep.storage.rolling.Cursor;
 import dev.lockstep.storage.rolling.DamagedIndexException;
+import dev.lockstep.storage.rolling.EmptyRanges;
 import dev.lockstep.storage.rolling.Index;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.PerfContext;
+import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -70,6 +73,7 @@ final class RocksIndex implements Index {
   private final RocksSettings settings;
   private final CompactionRoom room;
   private final ParallelReads parallel = new ParallelReads();
+  private final EmptyRanges empty = new EmptyRanges();
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
   private @Nullable RocksDB database;
   private final List<ColumnFamilyHandle> families = new ArrayList<>();
@@ -152,6 +156,11 @@ final class RocksIndex implements Index {
   @Override
   public Cursor scan(byte @Nullable [] from, byte @Nullable [] to, boolean backward)
       throws IOException {
+    return empty.scan(this::iterate, from, to, backward);
+  }
+
+  private Cursor iterate(byte @Nullable [] from, byte @Nullable [] to, boolean backward)
+      throws IOException {
     return use(db -> new RocksCursor(db, families.get(0), from, to, backward));
   }
 
@@ -161,7 +170,9 @@ final class RocksIndex implements Index {
     private final ReadOptions options = new ReadOptions().setFillCache(false);
     private final RocksIterator iterator;
     private final boolean backward;
+    private final PerfContext counters;
     private boolean started;
+    private long passed;
 
     RocksCursor(
         RocksDB db,
@@ -176,6 +187,8 @@ final class RocksIndex implements Index {
       if (to != null) {
         options.setIterateUpperBound(bound(to));
       }
+      db.setPerfLevel(PerfLevel.ENABLE_COUNT); // for this thread
+      counters = db.getPerfContext();
       iterator = db.newIterator(family, options);
       cursors.add(this);
     }
@@ -188,7 +201,17 @@ final class RocksIndex implements Index {
 
     @Override
     public @Nullable Change next() throws IOException {
-      return use(db -> Optional.ofNullable(step())).orElse(null);
+      long before = counters.getInternalDeleteSkippedCount();
+      Change next = use(db -> Optional.ofNullable(step())).orElse(null);
+      passed += counters.getInternalDeleteSkippedCount() - before;
+      return next;
+    }
+
+    @Override
+    public long takePassed() {
+      long taken = passed;
+      passed = 0;
+      return taken;
     }
 
     private @Nullable Change step() throws IOException, RocksDBException {
@@ -339,6 +362,7 @@ final class RocksIndex implements Index {
             }
           }
         });
+    empty.onWritten(changes);
   }
 
   /**
@@ -374,6 +398,7 @@ final class RocksIndex implements Index {
         throw new IOException("the index is closed");
       }
       closeDatabase();
+      empty.clear();
       IndexFolder.delete(folder.live());
       if (image != null) {
         folder.cloneImage(image);

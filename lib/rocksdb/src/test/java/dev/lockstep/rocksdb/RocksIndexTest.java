@@ -1,11 +1,13 @@
 package dev.lockstep.rocksdb;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.api.SortedStore;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.storage.rolling.Change;
+import dev.lockstep.storage.rolling.Cursor;
 import dev.lockstep.storage.rolling.DiskIndexes;
 import dev.lockstep.storage.rolling.HeapIndex;
 import dev.lockstep.storage.rolling.HeapPieces;
@@ -36,6 +38,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.PerfContext;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 /** The store on RocksDB, against a {@link TreeMap} and against the store on the heap. */
 class RocksIndexTest {
@@ -377,5 +382,31 @@ class RocksIndexTest {
       Files.delete(files.filter(each -> each.toString().endsWith(".sst")).findAny().orElseThrow());
     }
     assertThatThrownBy(() -> index.saveImage(2, new byte[] {2})).hasMessageContaining("is damaged");
+  }
+
+  @Test
+  void aScanPassesTheTombstonesOfTheIndexOnce() throws IOException {
+    List<byte[]> keys =
+        Stream.iterate(0, i -> i + 1).limit(1000).map(i -> ("k" + i).getBytes(UTF_8)).toList();
+    index.write(keys.stream().map(key -> new Change(key, key)).toList());
+    index.write(keys.stream().map(key -> new Change(key, null)).toList());
+    try (RocksDB other = RocksDB.open(folder.resolve("counters").toString())) {
+      PerfContext counters = other.getPerfContext(); // of this thread
+      assertThat(firstInIndex()).isNull();
+      long passed = counters.getInternalDeleteSkippedCount();
+      assertThat(passed).isGreaterThanOrEqualTo(keys.size());
+
+      index.write(List.of(new Change(keys.get(500), keys.get(1))));
+      assertThat(firstInIndex().key()).isEqualTo(keys.get(500));
+      assertThat(counters.getInternalDeleteSkippedCount()).isEqualTo(passed);
+    } catch (RocksDBException e) {
+      throw new IOException(e);
+    }
+  }
+
+  private Change firstInIndex() throws IOException {
+    try (Cursor cursor = index.scan(null, null, false)) {
+      return cursor.next();
+    }
   }
 }

@@ -13,6 +13,11 @@ public interface Cursor extends AutoCloseable {
   /** The next entry, or null at the end. */
   @Nullable Change next() throws IOException;
 
+  /** How many tombstones it has passed over without returning them, since the last call. */
+  default long takePassed() {
+    return 0;
+  }
+
   @Override
   default void close() {}
 

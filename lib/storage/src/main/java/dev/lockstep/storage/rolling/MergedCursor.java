@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Merges cursors of one direction. Where several have a key, the first of them wins. */
 @NullMarked
-final class MergedCursor {
+final class MergedCursor implements Cursor {
   private final List<Cursor> cursors;
   private final int direction;
   private final List<@Nullable Change> heads = new ArrayList<>();
@@ -20,16 +20,17 @@ final class MergedCursor {
    */
   private byte @Nullable [] taken;
 
-  MergedCursor(List<Cursor> cursors, boolean backward) throws IOException {
+  MergedCursor(List<Cursor> cursors, boolean backward) {
     this.cursors = cursors;
     direction = backward ? -1 : 1;
-    for (Cursor cursor : cursors) {
-      heads.add(cursor.next());
-    }
   }
 
   /** The next change, which may be a deletion; null at the end. */
-  @Nullable Change next() throws IOException {
+  @Override
+  public @Nullable Change next() throws IOException {
+    while (heads.size() < cursors.size()) {
+      heads.add(cursors.get(heads.size()).next());
+    }
     for (int i = 0; i < heads.size(); i++) {
       Change head = heads.get(i);
       if (head != null && Arrays.equals(head.key(), taken)) {
@@ -45,5 +46,10 @@ final class MergedCursor {
     }
     taken = first == null ? null : first.key();
     return first;
+  }
+
+  @Override
+  public void close() {
+    cursors.forEach(Cursor::close);
   }
 }

@@ -1,5 +1,7 @@
 package dev.lockstep.storage.rolling;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.api.SortedStore;
 import dev.lockstep.protocol.bytes.CodecLimits;
@@ -12,7 +14,6 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,9 @@ public final class RollingStore implements SortedStore {
   /** Holds back what a service writes in its constructor, until there is a place for it. */
   private final Mark unattached;
 
+  private final HeldChanges held = new HeldChanges();
+  private final EmptyRanges empty = new EmptyRanges();
+
   private SegmentWriter writer;
   private Changes open = new Changes();
 
@@ -75,6 +79,7 @@ public final class RollingStore implements SortedStore {
   private boolean isWriting;
   private long checksum = Checksums.START;
   private final AtomicLong size = new AtomicLong();
+  private final AtomicLong steps = new AtomicLong();
   private final AtomicLong bytes = new AtomicLong();
 
   /**
@@ -124,9 +129,7 @@ public final class RollingStore implements SortedStore {
   /** The same, for a store that waits for that thread in another environment. */
   public void attach(
       SegmentQueue queue, Environment environment, Executor thread, Consumer<Throwable> onFailure) {
-    Deque<Changes> early = writer.unwritten;
     writer = new SegmentWriter(queue, environment, thread, onFailure);
-    writer.unwritten.addAll(early);
     unattached.close();
   }
 
@@ -187,6 +190,7 @@ public final class RollingStore implements SortedStore {
   private @Nullable Change onHeap(byte[] key) {
     Change found = prefetched.get(key);
     found = found != null ? found : open.byKey.get(key);
+    found = found != null ? found : held.get(key);
     for (Iterator<Changes> older = writer.unwritten.iterator();
         found == null && older.hasNext(); ) {
       found = older.next().byKey.get(key);
@@ -235,10 +239,14 @@ public final class RollingStore implements SortedStore {
     byte[] value = change.value();
     checksum = Checksums.add(checksum, key);
     checksum = value == null ? Checksums.add(checksum, -1) : Checksums.add(checksum, value);
+    if (oldLength < 0) {
+      empty.onWritten(key);
+    }
+    steps.setRelease(steps.getPlain() + 1);
     undo.add(new Written(change, open.add(change, oldBytes)));
     if (open.isFull(pieceBytes)) {
       undo.add(new Sealed(open));
-      writer.unwritten.addFirst(open);
+      held.add(open);
       open = new Changes();
       if (!marks.isEmpty() && --marks.get(0).segmentsLeft == 0) {
         marks.remove(0);
@@ -275,8 +283,9 @@ public final class RollingStore implements SortedStore {
     int count = marks.isEmpty() ? undo.size() : marks.get(0).offset();
     List<Undo> settled = undo.subList(0, count);
     for (Undo step : settled) {
-      if (step instanceof Sealed sealed) {
-        writer.submit(sealed.changes);
+      if (step instanceof Sealed) {
+        writer.submit(held.removeOldest());
+        steps.setRelease(steps.getPlain() + 1);
       }
     }
     settled.clear();
@@ -300,16 +309,11 @@ public final class RollingStore implements SortedStore {
     }
     byte[] low = from == null ? null : from.clone();
     byte[] high = to == null ? null : to.clone();
-    List<Cursor> cursors = new ArrayList<>(List.of(Cursor.over(open.byKey, low, high, backward)));
-    // Before the index: a set leaves this list only when the index has it.
-    writer.unwritten.forEach(each -> cursors.add(Cursor.over(each.byKey, low, high, backward)));
     scans++;
-    try (Cursor indexed = writer.queue().index().scan(low, high, backward)) {
-      cursors.add(indexed);
-      MergedCursor merged = new MergedCursor(cursors, backward);
-      for (Change each = merged.next(); each != null; each = merged.next()) {
-        byte[] value = each.value();
-        if (value != null && !visitor.visit(each.key().clone(), value.clone())) {
+    try (Cursor entries = empty.scan(this::merge, low, high, backward)) {
+      for (Change each = entries.next(); each != null; each = entries.next()) {
+        steps.setRelease(steps.getPlain() + 1);
+        if (!visitor.visit(each.key().clone(), requireNonNull(each.value()).clone())) {
           return;
         }
       }
@@ -318,6 +322,22 @@ public final class RollingStore implements SortedStore {
     } finally {
       scans--;
     }
+  }
+
+  private Cursor merge(byte @Nullable [] from, byte @Nullable [] to, boolean backward)
+      throws IOException {
+    List<Cursor> cursors = new ArrayList<>();
+    cursors.add(Cursor.over(open.byKey, from, to, backward));
+    held.scan(from, to, backward, cursors);
+    // Before the index: a set leaves this list only when the index has it.
+    writer.unwritten.forEach(each -> cursors.add(Cursor.over(each.byKey, from, to, backward)));
+    cursors.add(writer.queue().index().scan(from, to, backward));
+    return new MergedCursor(cursors, backward);
+  }
+
+  /** Grows with each entry that is written or scanned, and so shows progress. Any thread. */
+  public long steps() {
+    return steps.getAcquire();
   }
 
   @Override
@@ -385,8 +405,11 @@ public final class RollingStore implements SortedStore {
         Undo step = undo.remove(undo.size() - 1);
         if (step instanceof Written written) {
           open.undo(written.change.key(), written.before);
+          if (written.change.value() == null) {
+            empty.onWritten(written.change.key());
+          }
         } else {
-          open = writer.unwritten.removeFirst();
+          open = held.removeNewest();
         }
       }
       open.pace = pace;
@@ -504,6 +527,8 @@ public final class RollingStore implements SortedStore {
   private void forgetChanges() {
     writer.drain();
     writer.unwritten.clear();
+    held.clear();
+    empty.clear();
     prefetched.clear();
     marks.clear();
     undo.clear();

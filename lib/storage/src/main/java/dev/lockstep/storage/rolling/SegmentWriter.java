@@ -43,8 +43,8 @@ final class SegmentWriter {
     return queue;
   }
 
-  /** Has a set written that is the oldest unsubmitted one of {@link #unwritten}. */
   void submit(Changes changes) {
+    unwritten.addFirst(changes);
     if (submitted.size() == MAX_SUBMITTED) {
       environment.join(submitted.removeFirst());
     }

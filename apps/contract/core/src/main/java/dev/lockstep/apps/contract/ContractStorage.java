@@ -4,7 +4,9 @@ import dev.lockstep.api.SortedStore;
 import dev.lockstep.apps.contract.wasm.Storage;
 import dev.lockstep.apps.contract.wasm.Trap;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -27,17 +29,17 @@ final class ContractStorage implements Storage {
   private final SortedStore store;
   private final byte[] prefix;
   private final boolean writable;
-  private final EmptyRanges ranges;
+  private final Runnable onDeletion;
   private long growth;
 
   ContractStorage(SortedStore store, String address, boolean writable) {
-    this(store, address, writable, new EmptyRanges(store));
+    this(store, address, writable, () -> {});
   }
 
-  ContractStorage(SortedStore store, String address, boolean writable, EmptyRanges ranges) {
+  ContractStorage(SortedStore store, String address, boolean writable, Runnable onDeletion) {
     this.store = store;
     this.writable = writable;
-    this.ranges = ranges;
+    this.onDeletion = onDeletion;
     prefix = Keys.storage(address);
   }
 
@@ -100,11 +102,10 @@ final class ContractStorage implements Storage {
     growth += cost(keyBytes, value) - cost(keyBytes, old);
     if (value == null) {
       if (store.delete(whole)) {
-        ranges.deleted(whole);
+        onDeletion.run();
       }
     } else {
       store.put(whole, value);
-      ranges.written(whole);
     }
     return (value == null ? 0 : 1) - (old == null ? 0 : 1);
   }
@@ -131,8 +132,7 @@ final class ContractStorage implements Storage {
             ? Keys.after(space)
             : Keys.join(space, Arrays.copyOf(to, Math.min(to.length, HEAD_BYTES + 2)));
     while (true) {
-      Map.Entry<byte[], byte[]> found =
-          ascending ? ranges.first(lower, upper) : ranges.last(lower, upper);
+      Map.Entry<byte[], byte[]> found = firstStored(lower, upper, ascending);
       if (found == null) {
         return null;
       }
@@ -152,6 +152,18 @@ final class ContractStorage implements Storage {
         upper = whole;
       }
     }
+  }
+
+  private Map.@Nullable Entry<byte[], byte[]> firstStored(
+      byte[] from, byte[] to, boolean ascending) {
+    List<Map.Entry<byte[], byte[]>> found = new ArrayList<>(1);
+    SortedStore.Visitor first = (key, value) -> !found.add(Map.entry(key, value));
+    if (ascending) {
+      store.scan(from, to, first);
+    } else {
+      store.scanBackward(from, to, first);
+    }
+    return found.isEmpty() ? null : found.get(0);
   }
 
   /** A bound limits the rests under a link only if it has the same head. */

@@ -32,16 +32,15 @@ final class EntryPoints {
   private final MessageContext context;
   private final String chain;
   private final long storageQuota;
-  private final EmptyRanges ranges;
   private final Set<String> scanned = new HashSet<>();
   private int instantiated;
+  private int deleted;
 
   EntryPoints(Registry registry, MessageContext context, String chain, long storageQuota) {
     this.registry = registry;
     this.context = context;
     this.chain = chain;
     this.storageQuota = storageQuota;
-    ranges = new EmptyRanges(registry.store());
   }
 
   Rules rules() {
@@ -55,11 +54,11 @@ final class EntryPoints {
 
   /** Runs a step whose writes are dropped if it fails. */
   <T> T layer(Supplier<T> step) {
-    int deletions = ranges.deletions();
+    int before = deleted;
     try {
       return registry.store().atomically(() -> Failure.trapping(step));
     } catch (Failure e) {
-      ranges.keepDeletions(deletions);
+      deleted = before;
       throw e;
     }
   }
@@ -79,15 +78,15 @@ final class EntryPoints {
    */
   String call(ContractInfo contract, String entry, List<byte[]> arguments, Gas gas) {
     ContractStorage storage =
-        new ContractStorage(registry.store(), contract.address(), true, ranges);
-    int before = ranges.deletions();
+        new ContractStorage(registry.store(), contract.address(), true, () -> deleted++);
+    int before = deleted;
     String response =
         accepted(
             Answers.read(
                 run(contract, entry, arguments, storage, gas, 0, Program.MAX_PAGES), false, true));
     byte[] deletions = Keys.deletions(contract.address());
-    if (ranges.deletions() > before && registry.number(deletions) < MAX_PASSED_KEYS) {
-      registry.add(deletions, (long) ranges.deletions() - before);
+    if (deleted > before && registry.number(deletions) < MAX_PASSED_KEYS) {
+      registry.add(deletions, (long) deleted - before);
     }
     grow(contract, storage.growth());
     return response;
@@ -127,7 +126,7 @@ final class EntryPoints {
         contract,
         "query",
         List.of(message),
-        new ContractStorage(registry.store(), contract.address(), false, ranges),
+        new ContractStorage(registry.store(), contract.address(), false),
         gas,
         depth,
         pages);
