@@ -149,20 +149,17 @@ class WireTest {
   }
 
   @Test
-  void aTransactionKeepsItsTimeWhenASchemaChangeRestartsIt() throws Exception {
+  void aSchemaChangeEndsAnIdleTransactionThatHasWritten() throws Exception {
     try (Connection one = group.front.connect();
         Connection other = group.front.connect()) {
-      other
-          .createStatement()
-          .execute(
-              "CREATE TABLE token (id uuid DEFAULT gen_random_uuid(), at timestamptz DEFAULT now())");
+      other.createStatement().execute("CREATE TABLE token (id uuid DEFAULT gen_random_uuid())");
       one.setAutoCommit(false);
-      String shown = Front.value(one, "INSERT INTO token DEFAULT VALUES RETURNING id::text || at");
+      one.createStatement().execute("INSERT INTO token DEFAULT VALUES");
 
       other.createStatement().execute("CREATE TABLE unrelated (id int)");
-      one.commit();
 
-      assertThat(Front.value(other, "SELECT id::text || at FROM token")).isEqualTo(shown);
+      assertThatThrownBy(one::commit).hasFieldOrPropertyWithValue("SQLState", "40001");
+      assertThat(Front.value(other, "SELECT count(*) FROM token")).isEqualTo("0");
     }
   }
 
