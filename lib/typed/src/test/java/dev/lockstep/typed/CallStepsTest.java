@@ -162,7 +162,11 @@ class CallStepsTest {
               used.add(method.getName());
               return method.invoke(host.store(), arguments);
             });
-    new Service(proxy(ServiceHost.class, (self, method, arguments) -> watched))
+    new Service(
+            proxy(
+                ServiceHost.class,
+                (self, method, arguments) ->
+                    method.getName().equals("store") ? watched : method.invoke(host, arguments)))
         .executeOrdered("twoIds".getBytes(UTF_8), contexts.ordered());
     assertThat(used).containsOnlyOnce("atomically");
   }

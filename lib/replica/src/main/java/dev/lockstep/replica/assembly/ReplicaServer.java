@@ -190,7 +190,7 @@ public final class ReplicaServer {
                 parts.counters(),
                 ClientGate.unaskedOrNull(given.cluster)));
     for (Executor each : threads.clientLoops()) {
-      LoopLag lag = new LoopLag(each, System::nanoTime, protocol::onIntakeLag);
+      LoopLag lag = new LoopLag(each, threads::nanoTime, protocol::onIntakeLag);
       protocol.loop().repeat(lag::look, LoopLag.PERIOD_MILLIS);
     }
     if (given.requestVerifier == null) { // which is the application's code, and may take long

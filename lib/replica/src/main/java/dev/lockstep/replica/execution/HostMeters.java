@@ -2,6 +2,7 @@ package dev.lockstep.replica.execution;
 
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.ServiceMeters;
+import dev.lockstep.protocol.message.ClientId;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -93,9 +94,9 @@ public final class HostMeters implements ServiceMeters {
 
   @Override
   public Consumer<String> beginCall(String method, MessageContext context) {
-    long began = System.nanoTime();
+    long began = registry.config().clock().monotonicTime();
     return outcome -> {
-      long nanos = System.nanoTime() - began;
+      long nanos = registry.config().clock().monotonicTime() - began;
       Series series = new Series(String.valueOf(method), String.valueOf(outcome));
       Timer timer =
           timers.size() < MOST ? timers.computeIfAbsent(series, this::timer) : timers.get(series);
@@ -104,12 +105,15 @@ public final class HostMeters implements ServiceMeters {
       }
       if (nanos >= SLOW_NANOS) {
         LOG.warn(
-            "replica {}: slow call: {} took {} ms ({}), at {}",
+            "replica {}: slow call: {} took {} ms ({}), at instance {} for client {}",
             replica,
             method,
             TimeUnit.NANOSECONDS.toMillis(nanos),
             outcome,
-            context);
+            context.instance(),
+            new ClientId(
+                context.client().getMostSignificantBits(),
+                context.client().getLeastSignificantBits()));
       }
     };
   }
