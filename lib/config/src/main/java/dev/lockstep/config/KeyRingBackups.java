@@ -51,9 +51,9 @@ public final class KeyRingBackups {
 
   /**
    * Adds the keys of backups to the ring, which need not exist. It takes the erasures of those, and
-   * of all other backups that they list.
+   * of all other backups that they list, and passes them on to all of these.
    *
-   * @return the listed backups that are not there now
+   * @return the listed backups that are not there now, or cannot be written
    */
   public static List<Path> restore(KeyRing ring, List<Path> folders) throws IOException {
     List<KeyRing> given = folders.stream().map(KeyRing::new).toList();
@@ -64,8 +64,16 @@ public final class KeyRingBackups {
       list(ring, Stream.concat(of(backup).stream(), Stream.of(backup.folder())).toList());
     }
     List<Path> missing = new ArrayList<>();
-    for (KeyRing backup : reachable(ring, missing)) {
+    List<KeyRing> reachable = reachable(ring, missing);
+    for (KeyRing backup : reachable) {
       copyErasures(backup, ring);
+    }
+    for (KeyRing backup : reachable) {
+      try {
+        copyErasures(ring, backup);
+      } catch (IOException e) {
+        missing.add(backup.folder());
+      }
     }
     for (KeyRing backup : given) {
       copyKeys(backup, ring);

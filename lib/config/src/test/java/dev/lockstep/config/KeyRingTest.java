@@ -58,8 +58,6 @@ class KeyRingTest {
     KeyRingBackups.restore(ring, List.of(far));
     assertThat(ring.subjectKey(id, digest)).isEmpty();
     assertThat(ring.keyForSealing(id)).isEmpty();
-    assertThat(new KeyRing(far).subjectKey(id, digest)).isPresent();
-    backup("far");
     assertThat(new KeyRing(far).subject(HexFormat.of().formatHex(id.array()))).doesNotExist();
   }
 

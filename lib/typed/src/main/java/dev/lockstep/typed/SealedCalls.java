@@ -2,6 +2,7 @@ package dev.lockstep.typed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.api.Sealer;
 import java.util.HexFormat;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -68,9 +70,27 @@ public final class SealedCalls {
   /**
    * The {@link TypedCalls#normalForm} of a command that is not sealed yet. Each attempt has other
    * ciphertexts, so a keyed hash stands for each value. The idempotency key is in it, so that equal
-   * values in two calls do not show.
+   * values in two calls do not show. Make it before {@link #seal}.
+   *
+   * @throws InvocationException if a subject's key is gone. An earlier attempt may have had it
    */
   public byte[] normalForm(byte[] command, String key, Invoker client) {
+    try {
+      return withHashes(command, key, client);
+    } catch (InvocationException e) {
+      throw new InvocationException(
+          InvocationException.Outcome.MAY_HAVE_EXECUTED,
+          e.getMessage() + ". An earlier call with this idempotency key may have been executed");
+    }
+  }
+
+  /** Throws {@link RefusedException} for a command whose argument lacks the form of its type. */
+  public Consumer<byte[]> formCheck() {
+    JsonTree schema = JsonTree.of(declared.orElse(NO_ARGUMENT));
+    return command -> rewritten(command, schema, (plain, audience) -> "{}");
+  }
+
+  private byte[] withHashes(byte[] command, String key, Invoker client) {
     return TypedCalls.normalForm(
         rewritten(
             command,
@@ -90,9 +110,11 @@ public final class SealedCalls {
         argument == null && looksSealed(command)
             ? JsonTree.of(declared.orElse(NO_ARGUMENT))
             : argument;
-    if (schema == null) {
-      return command;
-    }
+    return schema == null ? command : rewritten(command, schema, hide);
+  }
+
+  private static byte[] rewritten(
+      byte[] command, JsonTree schema, BiFunction<byte[], Sealer.Audience, String> hide) {
     String method = TypedCalls.firstWord(command);
     try {
       JsonTree given = JsonTree.of(command, TypedCalls.after(method, command));

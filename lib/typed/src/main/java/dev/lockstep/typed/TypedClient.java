@@ -79,10 +79,11 @@ public final class TypedClient<T> {
 
   private Invoker invokerOf(Call call) {
     String given = key;
-    return given == null
-        ? invoker
-        : invoker.withIdempotencyKey(
-            given, sent -> sealingOf(call).normalForm(call.command, given, invoker));
+    if (given == null) {
+      return invoker;
+    }
+    byte[] meaning = sealingOf(call).normalForm(call.command, given, invoker);
+    return invoker.withIdempotencyKey(given, sent -> meaning);
   }
 
   private byte[] sealed(Call call) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.api.Enrolment;
+import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.Sealer;
@@ -127,6 +128,17 @@ class SealedTest {
     assertThat(acme.get("f").note().orElseThrow().value()).contains("x");
     assertThatThrownBy(() -> acme.put(file(Sealed.forSubject(ADA, "1"))))
         .hasMessageContaining("erased");
+  }
+
+  @Test
+  void aRepetitionAfterTheErasureDoesNotDenyTheFirstAttempt() {
+    Files keyed = TypedClient.of(Files.class, invoker("acme")).withIdempotencyKey("k").service();
+    contexts.erase("acme", "1");
+    assertThatThrownBy(() -> keyed.put(file(Sealed.forSubject(ADA, "1"))))
+        .hasMessageContaining("erased")
+        .isInstanceOfSatisfying(
+            InvocationException.class,
+            e -> assertThat(e.outcome()).isEqualTo(InvocationException.Outcome.MAY_HAVE_EXECUTED));
   }
 
   @Test

@@ -29,13 +29,18 @@ final class TestSeals {
   }
 
   private synchronized Sealer.Box keep(String author, byte[] plain, Sealer.Audience audience) {
+    Optional<Subject> subject = livingSubject(author, audience);
+    Sealer.Box box = new Sealer.Box(author, audience.with(author), "%08d".formatted(kept.size()));
+    kept.put(box, new Kept(plain, subject));
+    return box;
+  }
+
+  private synchronized Optional<Subject> livingSubject(String author, Sealer.Audience audience) {
     Optional<Subject> subject = audience.subject().map(name -> new Subject(author, name));
     if (subject.filter(erased::contains).isPresent()) {
       throw Sealer.refusal("its subject is erased; new data needs a new subject");
     }
-    Sealer.Box box = new Sealer.Box(author, audience.with(author), "%08d".formatted(kept.size()));
-    kept.put(box, new Kept(plain, subject));
-    return box;
+    return subject;
   }
 
   private synchronized Optional<byte[]> find(Sealer.Box box) {
@@ -56,6 +61,7 @@ final class TestSeals {
 
           @Override
           public byte[] keyedHash(byte[] message, Audience audience) {
+            livingSubject(organisation, audience);
             return KeyRing.hmac((organisation + audience.subject()).getBytes(UTF_8), message);
           }
 

@@ -19,8 +19,13 @@ public final class BadRecordException extends IOException {
 
   /** For a record that begins on this line, and that the parser has refused. */
   public static BadRecordException notJson(long line, JsonProcessingException e) {
+    return notJsonFrom(e.getLocation() == null ? line : e.getLocation().getLineNr(), e);
+  }
+
+  /** Names this line, because a parser notices a record that is cut off only in the next one. */
+  public static BadRecordException notJsonFrom(long line, JsonProcessingException e) {
     return new BadRecordException(
-        e.getLocation() == null ? line : e.getLocation().getLineNr(),
+        line,
         "this is not valid JSON: "
             + Text.printable(
                 e.getOriginalMessage().replaceFirst("(?s)\\s*\\([^(]*\\[Source.*", "")));

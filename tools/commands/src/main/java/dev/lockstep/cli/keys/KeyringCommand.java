@@ -131,7 +131,7 @@ public final class KeyringCommand implements Runnable {
             say(
                 "WARNING: the backup "
                     + each
-                    + " is not there. If it has later erasures, restore it too."));
+                    + " is not there or cannot be written. Restore it too, so that both have all erasures."));
     return 0;
   }
 }

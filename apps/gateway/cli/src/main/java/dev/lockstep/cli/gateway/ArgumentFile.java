@@ -84,18 +84,21 @@ record ArgumentFile(Path path, Charset encoding, String schema) {
 
   private static void readJson(InputText text, Rows rows) throws IOException, InterruptedException {
     long line = 1;
+    boolean isInRow = false;
     try (JsonParser parser = JSON.createParser(text)) {
       while (parser.nextToken() != null) {
         line = parser.currentTokenLocation().getLineNr();
         text.beginRecord(line);
+        isInRow = true;
         JsonNode argument =
             JSON.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(parser);
+        isInRow = false;
         if (!pass(text, line, argument, rows)) {
           return;
         }
       }
     } catch (JsonProcessingException e) {
-      throw BadRecordException.notJson(line, e);
+      throw isInRow ? BadRecordException.notJsonFrom(line, e) : BadRecordException.notJson(line, e);
     }
   }
 

@@ -201,15 +201,13 @@ final class CallCommand implements Callable<Integer> {
           "the argument is too long: this group's commands have at most " + most + " bytes");
     }
     SealedCalls sealing = SealedCalls.of(operation);
-    byte[] sent = sealing.seal(command, proxy);
     String given = key;
+    byte[] meaning = given == null ? command : sealing.normalForm(command, given, proxy);
+    byte[] sent = sealing.seal(command, proxy);
     Function<Invoker, byte[]> call =
         through -> {
           Invoker invoker =
-              given == null
-                  ? through
-                  : through.withIdempotencyKey(
-                      given, any -> sealing.normalForm(command, given, proxy));
+              given == null ? through : through.withIdempotencyKey(given, any -> meaning);
           return operation.isRead() ? invoker.invokeUnordered(sent) : invoker.invokeOrdered(sent);
         };
     byte[] result =
@@ -233,7 +231,7 @@ final class CallCommand implements Callable<Integer> {
             proxy,
             name,
             new ArgumentFile(file, encoding, operation.argument().orElseThrow()),
-            key == null ? String.valueOf(file.getFileName()) : key,
+            key,
             SealedCalls.of(operation),
             spec.commandLine().getOut(),
             spec.commandLine().getErr())

@@ -22,17 +22,21 @@ import java.util.HexFormat;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Calls a method once for each row of a file, as {@link LoadStep}s. A position is the number of
- * rows and a keyed hash of them, so it tells the replicas nothing about a sealed value.
+ * rows, a keyed hash of them and one of the file's folder, so it tells the replicas nothing about a
+ * sealed value.
  */
 @NullMarked
 final class TypedLoad {
   private static final int CALLS_IN_FLIGHT = 1024;
   private static final int BYTES_IN_FLIGHT = 4 << 20;
   private static final int HASH_BYTES = 12;
+  private static final int FOLDER_DIGITS = 12;
 
   /** No load is ever there, so a step from it only asks for the position. */
   private static final String NOWHERE = "-";
@@ -43,6 +47,8 @@ final class TypedLoad {
   private final String method;
   private final ArgumentFile file;
   private final String load;
+  private final boolean isNamed;
+  private final String folder;
   private final SealedCalls sealing;
   private final PrintWriter results;
   private final PrintWriter remarks;
@@ -60,7 +66,7 @@ final class TypedLoad {
       ServiceProxy proxy,
       String method,
       ArgumentFile file,
-      String name,
+      @Nullable String name,
       SealedCalls sealing,
       PrintWriter results,
       PrintWriter remarks) {
@@ -70,7 +76,11 @@ final class TypedLoad {
     this.sealing = sealing;
     this.results = results;
     this.remarks = remarks;
-    load = hash(method + " " + name, new byte[0]);
+    isNamed = name != null;
+    load = hash(method + " " + (isNamed ? name : file.path().getFileName()), new byte[0]);
+    folder =
+        hash(String.valueOf(file.path().toAbsolutePath().normalize().getParent()), new byte[0])
+            .substring(0, FOLDER_DIGITS);
   }
 
   void run() throws InterruptedException {
@@ -113,10 +123,16 @@ final class TypedLoad {
   /** Reads the whole file first, so that a fault near its end does not leave half a load. */
   private void check(String stored, long before) throws IOException, InterruptedException {
     String[] reached = {LoadStep.START};
+    Consumer<byte[]> formCheck = sealing.formCheck();
     file.read(
         (line, json) -> {
-          if (advance(json).command(TypedCalls.command(method, json)).length
-              > proxy.maxOperationBytes()) {
+          byte[] call = TypedCalls.command(method, json);
+          try {
+            formCheck.accept(call);
+          } catch (RefusedException e) {
+            throw new BadRecordException(line, Text.printable(String.valueOf(e.getMessage())));
+          }
+          if (advance(json).command(call).length > proxy.maxOperationBytes()) {
             throw new BadRecordException(
                 line, "this group's commands have at most " + proxy.maxOperationBytes() + " bytes");
           }
@@ -126,11 +142,19 @@ final class TypedLoad {
     total = rows;
     if (total == 0) {
       throw new IOException("It has no rows");
-    } else if (!reached[0].equals(stored)) {
+    } else if (!withoutFolder(reached[0]).equals(withoutFolder(stored))) {
       throw new IOException(
           "%d rows were loaded under this name, and the file does not begin with them. To load all of it as new, give it another name with --idempotency-key"
               .formatted(before));
+    } else if (!isNamed && !reached[0].equals(stored)) {
+      throw new IOException(
+          "Its first %d rows were loaded from another folder. If it is the same load, go on with --idempotency-key %s; if it is a new one, give another name"
+              .formatted(before, file.path().getFileName()));
     }
+  }
+
+  private static String withoutFolder(String position) {
+    return position.substring(0, Math.max(0, position.lastIndexOf('-')));
   }
 
   private void send(String stored, long before) throws IOException, InterruptedException {
@@ -144,7 +168,9 @@ final class TypedLoad {
             return true;
           }
           byte[] command = advance(json).command(sealed(line, json));
-          while (inFlight.size() >= CALLS_IN_FLIGHT || bytesInFlight >= BYTES_IN_FLIGHT) {
+          while (inFlight.size() >= CALLS_IN_FLIGHT
+              || bytesInFlight >= BYTES_IN_FLIGHT
+              || (!inFlight.isEmpty() && inFlight.element().result.isDone())) {
             awaitOldest();
           }
           inFlight.add(
@@ -173,7 +199,7 @@ final class TypedLoad {
 
   private LoadStep advance(byte[] json) {
     String from = position;
-    position = ++rows + "-" + hash(from, json);
+    position = ++rows + "-" + hash(withoutFolder(from), json) + "-" + folder;
     return new LoadStep(load, from, position);
   }
 
@@ -191,6 +217,9 @@ final class TypedLoad {
       done++;
       if (result.length > 0) {
         results.write(new String(sealing.open(result, proxy), UTF_8) + System.lineSeparator());
+      }
+      if (inFlight.isEmpty() || !inFlight.element().result.isDone()) {
+        results.flush(); // a kill must not take results that have arrived
       }
     } catch (ExecutionException e) {
       throw failure(oldest.line, Objects.requireNonNull(e.getCause()));

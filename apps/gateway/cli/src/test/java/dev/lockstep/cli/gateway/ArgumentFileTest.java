@@ -60,6 +60,7 @@ class ArgumentFileTest {
           a.csv   | name,price/tea      | Line 2: the row has 1 cells
           a.csv   | name,price/a,1e99999| Line 2: a number has too many digits
           a.jsonl | {}/{name}           | Line 2: this is not valid JSON
+          a.jsonl | {}/{"name":1/{}     | Line 2: this is not valid JSON
           a.xlsx  | name                | Its name must end in
           """)
   void aFaultIsNamedWithItsLine(String name, String text, String message) {

@@ -76,6 +76,17 @@ class ReceiptRoutesTest extends GroupTest {
   }
 
   @Test
+  void aMethodThatThrowsHasChangedNothing() throws Exception {
+    group.init("--replicas 1 --ledger");
+    group.ok("up @g --service " + Bank.Service.class.getName());
+    group.ok("call @g pay {\"amount\":" + Long.MAX_VALUE + "}");
+    try (RunningGateway gateway = RunningGateway.of(group, "@g")) {
+      assertThat(gateway.ask("POST", "/v1/service/pay/receipt", "{\"amount\":1}"))
+          .contains("service-threw", "not_executed");
+    }
+  }
+
+  @Test
   void anOlderGroupHasEventsWithoutTimesAndNoSuchReceipts() throws Exception {
     group.init("--replicas 1 --ledger --founded-under 4");
     group.ok("up @g" + SERVICE);

@@ -53,6 +53,23 @@ class TypedLoadTest extends GroupTest {
   }
 
   @Test
+  void aFileOfTheSameNameInAnotherFolderIsNeitherSkippedNorRepeated() throws Exception {
+    start();
+    write("1\n");
+    group.run(LOAD);
+    Files.writeString(
+        Files.createDirectory(group.path("next")).resolve("pay.csv"), "amount\n1\n10\n");
+    String other = "call @g pay --from @next/pay.csv";
+    assertThat(group.refused(other)).contains("another folder", "No call was made");
+    group.run(other + " --idempotency-key pay.csv");
+    assertThat(total()).isEqualTo("11");
+
+    Files.writeString(group.path("p.jsonl"), "{\"amount\":1}\n{\"amount\":1,\"amuont\":2}\n");
+    assertThat(group.refused("call @g pay --from @p.jsonl"))
+        .contains("Line 2", "amuont", "No call was made");
+  }
+
+  @Test
   void twoProcessesMakeEachCallOnce() throws Exception {
     start();
     write("1\n".repeat(5000));

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import dev.lockstep.api.CommandThrewException;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.http.Problem;
@@ -101,9 +102,14 @@ public final class ReceiptRoutes {
             request -> {
               byte[] command = sealing.seal(argument.command(request.body()), proxy);
               List<byte[]> reply = new ArrayList<>(1);
-              String receipt =
-                  ledger.receiptOf(
-                      request.calls(proxy), calls -> reply.add(calls.invokeOrdered(command)));
+              String receipt;
+              try {
+                receipt =
+                    ledger.receiptOf(
+                        request.calls(proxy), calls -> reply.add(calls.invokeOrdered(command)));
+              } catch (CommandThrewException e) {
+                throw TypedCalls.threw();
+              }
               try {
                 return response(receipt, sealing.open(TypedCalls.result(reply.get(0)), proxy));
               } catch (RefusedException refused) {

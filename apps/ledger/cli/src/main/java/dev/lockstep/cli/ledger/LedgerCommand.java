@@ -308,6 +308,8 @@ final class LedgerCommand implements Runnable {
         proven.argument(),
         "result",
         proven.result(),
+        "client",
+        ClientNames.show(proven.client()),
         "organisation",
         proven.caller().organisation(),
         "name",

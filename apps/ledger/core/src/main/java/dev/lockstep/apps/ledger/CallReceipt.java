@@ -8,6 +8,7 @@ import dev.lockstep.protocol.bytes.Bytes;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -149,6 +150,11 @@ public final class CallReceipt {
   /** Who called; {@link Enrolment#NONE} in a group without organisations. */
   public Enrolment caller() {
     return caller == null ? Enrolment.NONE : Enrolments.decode(caller.enrolment.array());
+  }
+
+  /** The identity of the caller's client. */
+  public UUID client() {
+    return call.claimed().context().client();
   }
 
   /** The group's time of the call. */
