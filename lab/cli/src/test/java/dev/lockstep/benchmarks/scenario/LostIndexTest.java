@@ -8,6 +8,7 @@ import dev.lockstep.config.Durability;
 import dev.lockstep.services.kv.KeyValueService;
 import dev.lockstep.services.kv.KeyValueStore;
 import dev.lockstep.testkit.process.ProcessCluster;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,8 +93,13 @@ class LostIndexTest {
       cluster.start(1);
       cluster.awaitCaughtUp(1, PATIENCE);
 
-      assertThat(Files.readString(cluster.replica(1).logFile()))
-          .contains("the index cannot be rebuilt", "state transfer complete");
+      Path log = cluster.replica(1).logFile();
+      // It has caught up before the others have confirmed its state.
+      Await.within(
+          PATIENCE,
+          "the transfer",
+          () -> Files.readString(log).contains("state transfer complete"));
+      assertThat(Files.readString(log)).contains("the index cannot be rebuilt");
       DiskDecay.awaitRepairs(cluster, PATIENCE);
       cluster.kill(0);
       store.put(key(0), value(4, 0));
