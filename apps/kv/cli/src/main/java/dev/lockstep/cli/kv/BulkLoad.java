@@ -21,6 +21,7 @@ import java.util.function.Supplier;
  */
 final class BulkLoad {
   private static final int IN_FLIGHT_MAX = 256;
+  private static final int SHORT_IN_FLIGHT_MAX = 4000;
 
   private BulkLoad() {}
 
@@ -62,7 +63,8 @@ final class BulkLoad {
       throws IOException, InterruptedException {
     long begin = System.nanoTime();
     AtomicReference<Failure> failure = new AtomicReference<>();
-    Semaphore room = new Semaphore(IN_FLIGHT_MAX);
+    int inFlight = checked.areShort() ? SHORT_IN_FLIGHT_MAX : IN_FLIGHT_MAX;
+    Semaphore room = new Semaphore(inFlight);
     AtomicLong loaded = new AtomicLong();
     AtomicLong records = new AtomicLong();
     ProgressBar progress = bar == null ? null : new ProgressBar(bar, checked.records());
@@ -91,7 +93,7 @@ final class BulkLoad {
           });
     } finally {
       // Also when the file is at fault: nothing stays under way.
-      room.acquire(IN_FLIGHT_MAX);
+      room.acquire(inFlight);
       if (progress != null) {
         progress.end(records.get(), loaded.get());
       }

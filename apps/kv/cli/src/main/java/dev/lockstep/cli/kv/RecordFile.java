@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /** An input file of {@code load}, which is read once to check it and again to write it. */
 @NullMarked
 final class RecordFile implements AutoCloseable {
+  private static final int SHORT_BYTES = 4 << 10;
+
   private final Path name;
   private final Path content;
   private final LoadOptions options;
@@ -47,9 +49,10 @@ final class RecordFile implements AutoCloseable {
   /**
    * A file that was read to its end without a fault.
    *
+   * @param areShort whether no record makes a command of over {@link #SHORT_BYTES}
    * @param remarks what was assumed about it
    */
-  record Checked<T>(RecordReader<T> reader, long records, List<String> remarks) {}
+  record Checked<T>(RecordReader<T> reader, long records, boolean areShort, List<String> remarks) {}
 
   Path name() {
     return name;
@@ -117,7 +120,11 @@ final class RecordFile implements AutoCloseable {
     }
     assumptions.addAll(found.remarks());
     found.counter().repeats.remark().ifPresent(assumptions::add);
-    return new Checked<>(found.reader(), found.counter().records, List.copyOf(assumptions));
+    return new Checked<>(
+        found.reader(),
+        found.counter().records,
+        found.counter().areShort,
+        List.copyOf(assumptions));
   }
 
   /** A reader that reached the end of the file. */
@@ -182,6 +189,7 @@ final class RecordFile implements AutoCloseable {
     private final boolean takesEmptyKey;
     private final RepeatedKeys repeats = new RepeatedKeys();
     private long records;
+    private boolean areShort = true;
     private @Nullable String firstRefusal;
 
     Counter(RecordType<T> type, int maxCommandBytes, boolean takesEmptyKey) {
@@ -193,6 +201,7 @@ final class RecordFile implements AutoCloseable {
     @Override
     public boolean accept(long line, T record) {
       records++;
+      areShort = areShort && type.tooLarge(record, SHORT_BYTES).isEmpty();
       Optional<byte[]> key = type.key(record);
       key.ifPresent(bytes -> repeats.add(line, bytes));
       if (firstRefusal == null) {
