@@ -40,4 +40,20 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- For the growth benchmark. -->
+      <resource>
+        <directory>../examples</directory>
+        <includes>
+          <include>token.wasm</include>
+        </includes>
+        <targetPath>dev/lockstep/cli/contract</targetPath>
+      </resource>
+    </resources>
+  </build>
 </project>

@@ -185,7 +185,8 @@ class ModuleRulesTest {
                 "do not run PostgreSQL, Maven or an operator's programs",
                 type ->
                     !type.getName()
-                        .matches(".*\\.(OperatorPrograms|PostgresServer|PeersBuild)\\b.*")))
+                        .matches(
+                            ".*\\.(OperatorPrograms|PostgresServer|PeersBuild|growth.Programs)\\b.*")))
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(ProcessBuilder.class)

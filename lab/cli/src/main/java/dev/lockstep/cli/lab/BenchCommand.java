@@ -9,6 +9,9 @@ import dev.lockstep.benchmarks.Suite;
 import dev.lockstep.benchmarks.SuiteReport;
 import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
+import dev.lockstep.cli.growth.Scenario;
+import dev.lockstep.cli.lab.growth.Growth;
+import dev.lockstep.cli.lab.growth.GrowthTable;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Durability;
@@ -19,6 +22,7 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -171,6 +175,27 @@ final class BenchCommand implements Callable<Integer> {
               + " --warm-up (12), --seconds (4) and --json count.")
   private Path overload;
 
+  @Option(
+      names = "--growth",
+      paramLabel = "DIR",
+      description =
+          "Measure each feature at two sizes, in a fresh and in an aged group, and write growth.md in"
+              + " DIR; of the other options only --only, --percent and --json count.")
+  private Path growth;
+
+  @Option(
+      names = "--only",
+      paramLabel = "NAME",
+      split = ",",
+      description = "With --growth: only these scenarios, such as kv,typed.")
+  private List<String> only = List.of();
+
+  @Option(
+      names = "--percent",
+      paramLabel = "N",
+      description = "With --growth: the sizes, from 1 to 10000 percent of the usual ones.")
+  private int percent = 100;
+
   @Option(names = "--json", description = "Print one JSON object.")
   private boolean json;
 
@@ -182,6 +207,9 @@ final class BenchCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     BenchOptions options = options();
+    if (growth != null) {
+      return runGrowth();
+    }
     if (overload != null) {
       return runOverload();
     }
@@ -230,6 +258,36 @@ final class BenchCommand implements Callable<Integer> {
     }
     out.flush();
     return results.stream().allMatch(result -> result.operations() > 0) ? 0 : FAILED;
+  }
+
+  private int runGrowth() throws IOException, InterruptedException {
+    List<Scenario> all = Growth.scenarios();
+    List<String> names = all.stream().map(Scenario::name).toList();
+    if (!names.containsAll(only)) {
+      throw new ParameterException(spec.commandLine(), "--only takes " + String.join(", ", names));
+    } else if (percent < 1 || percent > 10_000) {
+      throw new ParameterException(spec.commandLine(), "--percent must be from 1 to 10000");
+    }
+    Files.createDirectories(growth);
+    Map<String, GrowthTable> tables = new LinkedHashMap<>();
+    PrintWriter out = spec.commandLine().getOut();
+    for (Scenario scenario : all) {
+      if (only.isEmpty() || only.contains(scenario.name())) {
+        GrowthTable table = Growth.run(scenario, percent, BenchCommand::show);
+        clearProgress();
+        tables.put(table.title(), table);
+        Files.write(
+            growth.resolve("growth.md"), tables.values().stream().map(String::valueOf).toList());
+        out.print(json ? "" : table + "\n");
+        out.flush();
+      }
+    }
+    if (json) {
+      Map<String, Object> rows = new LinkedHashMap<>();
+      tables.forEach((title, table) -> rows.put(title, table.rows()));
+      Json.print(out, rows);
+    }
+    return 0;
   }
 
   private int runOverload() throws IOException, InterruptedException {
