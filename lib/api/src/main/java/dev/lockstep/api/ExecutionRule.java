@@ -29,6 +29,8 @@ public enum ExecutionRule {
   BLINDED_ENTRIES(5),
   /** A typed service's events have their time, which clients can ask for. */
   EVENT_TIMES(5),
+  /** A client can ask a replica to tell it when a read's result may have changed. */
+  WATCHED_READS(5),
 
   /** A client can have a ledger record its enrolment with a call. */
   NAMED_CALLS(5),

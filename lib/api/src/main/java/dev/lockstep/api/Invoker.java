@@ -68,6 +68,15 @@ public interface Invoker {
     return this;
   }
 
+  /**
+   * A hint for a caller that repeats a read: it completes when an entry of the store that the read
+   * gets by its key may have changed. Ask before you read. It is one replica's word, so it may come
+   * without cause, or never.
+   */
+  default CompletableFuture<Void> nextChange(byte[] read) {
+    return new CompletableFuture<>();
+  }
+
   /** The keys for this client's sealed values. An invoker around another one passes them on. */
   default Sealer sealer() {
     return Sealer.NONE;

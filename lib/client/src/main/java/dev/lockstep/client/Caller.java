@@ -74,6 +74,11 @@ public abstract sealed class Caller implements Invoker
   }
 
   @Override
+  public CompletableFuture<Void> nextChange(byte[] read) {
+    return proxy().watches().next(read, proxy().view());
+  }
+
+  @Override
   public boolean keepsIdempotencyKeys() {
     return GroupRule.IDEMPOTENCY_KEYS.holdsIn(proxy().view());
   }

@@ -44,6 +44,11 @@ final class DirectCalls {
   interface Goal<T> {
     boolean isAttestation();
 
+    /** Whether the answer may take seconds. Such queries have room of their own in a replica. */
+    default boolean isWatch() {
+      return false;
+    }
+
     /** The replicas whose answer is wanted now. */
     List<Integer> wanted(View view);
 
@@ -90,7 +95,7 @@ final class DirectCalls {
     if (query.length > limit) {
       return CompletableFuture.failedFuture(
           refusal("a query may have at most " + limit + " bytes"));
-    } else if (!room.tryAcquire()) {
+    } else if (!goal.isWatch() && !room.tryAcquire()) {
       return CompletableFuture.failedFuture(
           new InvocationException(InvocationException.Outcome.BUSY, "too many queries in flight"));
     }
@@ -104,7 +109,9 @@ final class DirectCalls {
 
   private void release(Pending<?> call) {
     proxy.executes(call::end);
-    room.release();
+    if (!call.goal.isWatch()) {
+      room.release();
+    }
   }
 
   static InvocationException refusal(String reason) {
@@ -213,12 +220,17 @@ final class DirectCalls {
       for (int replica : goal.wanted(proxy.group().view())) {
         Map<Long, Long> open = sentTo(replica);
         if (!resting.contains(replica)
-            && open.size() < WINDOW
+            && (goal.isWatch() || open.keySet().stream().filter(this::takesRoom).count() < WINDOW)
             && open.putIfAbsent(id, System.nanoTime()) == null) {
           links.send(replica, new DirectQuery(goal.isAttestation(), id, query).encode());
           links.flush();
         }
       }
+    }
+
+    private boolean takesRoom(long other) {
+      Pending<?> call = calls.get(other);
+      return call == null || !call.goal.isWatch();
     }
 
     void onAnswer(int replica, Message.Reply reply) {
@@ -239,6 +251,9 @@ final class DirectCalls {
       if (timeout != null) {
         timeout.cancel(false);
         calls.remove(id);
+        if (goal.isWatch()) {
+          sent.values().forEach(open -> open.remove(id));
+        }
       }
     }
   }

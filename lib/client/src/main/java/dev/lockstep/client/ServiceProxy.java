@@ -81,6 +81,10 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
   private final DirectCalls direct;
   private final OwnAccess access;
   private final Sealer sealer;
+  private final ReadWatches watches;
+  private final Object proving = new Object();
+  private dev.lockstep.config.Trust trust;
+  private int trustedViews;
   private final ConnectionFaults connectionFaults;
   private final Future<?> reminder;
   private final ClusterConfig cluster;
@@ -169,6 +173,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
     reminder = loop.scheduleWithFixedDelay(certificateEnd::warn, 1, 1, TimeUnit.DAYS);
     connectionFaults = new ConnectionFaults(links, certificateEnd);
     direct = new DirectCalls(proxyLoop, links, connectionFaults);
+    watches = new ReadWatches(direct);
     proxyLoop.start(
         actions -> new Client(config, Rules.standard().quorum(), signer, verifier, actions),
         config.timing().retransmitMicros(),
@@ -384,7 +389,19 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
 
   /** Verifies the group's notes, with the views that were proved to this client. */
   public dev.lockstep.config.Trust trust() {
-    return dev.lockstep.config.Trust.of(cluster, loop().group().chain());
+    // Proving a long chain of views is slow, so it is done once for each view.
+    synchronized (proving) {
+      var chain = loop().group().chain();
+      if (trust == null || trustedViews != chain.size()) {
+        trust = dev.lockstep.config.Trust.of(cluster, chain);
+        trustedViews = chain.size();
+      }
+      return trust;
+    }
+  }
+
+  ReadWatches watches() {
+    return watches;
   }
 
   private <T> CompletableFuture<T> ask(byte[] query, DirectCalls.Goal<T> goal) {

@@ -71,7 +71,6 @@ public final class LedgerClient implements Invoker {
   // Guarded by this.
   private final Openings openings;
   private @Nullable Signed last;
-  private @Nullable Trust trust;
   private @Nullable RuntimeException failure;
   private long failedAt;
 
@@ -96,12 +95,8 @@ public final class LedgerClient implements Invoker {
     openings = new Openings(proxy::view, proxy::askOne, FETCH_PATIENCE);
   }
 
-  /** Proving a long chain of views is slow, so this is done once for each view. */
-  synchronized Trust trust() {
-    if (trust == null || trust.view().id() != proxy.view().id()) {
-      trust = proxy.trust();
-    }
-    return trust;
+  Trust trust() {
+    return proxy.trust();
   }
 
   List<Store> stores() {

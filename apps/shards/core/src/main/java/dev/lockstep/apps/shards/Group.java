@@ -2,7 +2,6 @@ package dev.lockstep.apps.shards;
 
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.InvocationTimeoutException;
-import dev.lockstep.client.GroupManager;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Trust;
@@ -80,7 +79,7 @@ public final class Group {
 
   /** The views that the proxy has seen. Any completed call has brought it to the current one. */
   Trust trust() {
-    return Trust.of(cluster, new GroupManager(cluster, proxy, List.of()).chain());
+    return proxy.trust();
   }
 
   <T> CompletableFuture<T> callAsync(
