@@ -22,11 +22,13 @@ import dev.lockstep.storage.EffectRecord;
 import dev.lockstep.storage.LogException;
 import dev.lockstep.storage.LogReader;
 import dev.lockstep.storage.StateCopy;
+import dev.lockstep.storage.StopCheckpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
@@ -66,6 +68,7 @@ public final class HistoryReplay {
   private final Path data;
   private @Nullable Function<ServiceHost, ? extends Executable> earlier;
   private LongConsumer progress = instance -> {};
+  private Consumer<String> migrationProgress = line -> {};
   private @Nullable Function<ServiceHost, ? extends Executable> reader;
   private boolean acceptsFindings;
   private int latestVersion = Integer.MAX_VALUE;
@@ -159,6 +162,12 @@ public final class HistoryReplay {
     return this;
   }
 
+  /** The listener gets a line for people every few seconds while a migration advances. */
+  public HistoryReplay reportingMigration(Consumer<String> listener) {
+    migrationProgress = listener;
+    return this;
+  }
+
   /**
    * Checks the bytecode of new code, executes the history, reads all stored values, and then runs
    * the migrations to the code's newest version.
@@ -172,7 +181,7 @@ public final class HistoryReplay {
     Path copy = scratch.resolve("first");
     StateCopy.Result copied;
     try {
-      copied = copy(data, copy);
+      copied = copyWithHistory(copy);
     } catch (LogException.Empty e) {
       return new Result(0, 0, 0, Optional.empty(), Optional.empty());
     }
@@ -196,7 +205,7 @@ public final class HistoryReplay {
     if (before != null) {
       replica.compareWith(before, newest);
     }
-    replica.migrateUpTo(latestVersion);
+    replica.migrateUpTo(latestVersion, migrationProgress);
     replica.run(last, OfflineReplica.Ending.MIGRATION, progress);
     return new Result(start, last, compared, replica.refusal(), replica.warning());
   }
@@ -245,10 +254,25 @@ public final class HistoryReplay {
     return folder;
   }
 
+  /** The checkpoint of a clean stop has no decisions after it, so an earlier state is better. */
+  private StateCopy.Result copyWithHistory(Path to) throws IOException {
+    long atStop = StopCheckpoint.in(data);
+    try {
+      return atStop == 0
+          ? copy(data, to)
+          : copier(data).avoiding(atStop).backUpTo(to, settings.id());
+    } catch (StateCopy.Incomplete earlierStateIsGone) {
+      return copy(data, to);
+    }
+  }
+
   private StateCopy.Result copy(Path from, Path to) throws IOException {
+    return copier(from).backUpTo(to, settings.id());
+  }
+
+  private StateCopy copier(Path from) throws IOException {
     return new StateCopy(from, cluster.storageDigest(), ViewProofs.of(cluster).extend(views))
-        .reusing(from)
-        .backUpTo(to, settings.id());
+        .reusing(from);
   }
 
   private OfflineReplica offline(Function<ServiceHost, ? extends Executable> service, Path copy)

@@ -69,6 +69,7 @@ public final class StateCopy {
   private PieceFiles earlierOrNull;
   private long until = Long.MAX_VALUE;
   private long preferred;
+  private long avoided;
   private boolean keepsVotes;
   private Environment environment = Environment.SYSTEM;
   private CarriedValues carried = CarriedValues.NONE;
@@ -129,8 +130,15 @@ public final class StateCopy {
     return this;
   }
 
+  /** Does not take this checkpoint. */
+  public StateCopy avoiding(long checkpoint) {
+    avoided = checkpoint;
+    return this;
+  }
+
   private List<Long> candidates(CheckpointStore store) throws IOException {
     return store.instances().stream()
+        .filter(each -> each != avoided)
         .sorted(Comparator.comparing(each -> each != preferred))
         .toList();
   }

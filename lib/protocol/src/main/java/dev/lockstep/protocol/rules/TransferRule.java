@@ -113,6 +113,11 @@ public interface TransferRule {
     return true;
   }
 
+  /** Whether the host's wish may be met at the last instance, without waiting for another one. */
+  default boolean takesAtOnce(boolean isServiceAtLast) {
+    return isServiceAtLast;
+  }
+
   /** Whether a stalled group gives the hash of a state whose view is not certified (trace F99). */
   default boolean hashesInStall() {
     return true;

@@ -21,6 +21,7 @@ import dev.lockstep.replica.execution.CommandWatch;
 import dev.lockstep.replica.execution.EffectCheck;
 import dev.lockstep.replica.execution.EffectDigests;
 import dev.lockstep.replica.execution.FieldState;
+import dev.lockstep.replica.execution.MigrationProgress;
 import dev.lockstep.replica.execution.ServiceCode;
 import dev.lockstep.replica.execution.ServiceExecutor;
 import dev.lockstep.replica.execution.ServiceVersions;
@@ -72,6 +73,7 @@ public final class OfflineReplica {
   private final BlockingQueue<ServiceWork.Result> results = new LinkedBlockingQueue<>();
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private Optional<String> warning = Optional.empty();
+  private Consumer<String> migrationLines = line -> {};
   private Runnable atEnd = () -> {};
   private @Nullable StoredValues earlierValues;
   private int latestVersion = Integer.MAX_VALUE;
@@ -103,8 +105,9 @@ public final class OfflineReplica {
     }
   }
 
-  /** It migrates no further than this. */
-  public void migrateUpTo(int version) {
+  /** It migrates no further than this, and says from time to time how far it is. */
+  public void migrateUpTo(int version, Consumer<String> progress) {
+    migrationLines = progress;
     latestVersion = version;
   }
 
@@ -177,6 +180,9 @@ public final class OfflineReplica {
                 given.cluster, given.settings, given.credentials, found, stored != null);
         CommandWatch watch =
             new CommandWatch(self, marker, given.settings.stuckAfter(), executor::executing);
+        if (stored != null) {
+          watch.follow(new MigrationProgress(stored.store(), migrationLines));
+        }
         long next = start == null ? 1 : start.instance() + 1;
         while (next <= last && !failure.isDone()) {
           progress.accept(next);

@@ -27,6 +27,7 @@ import dev.lockstep.replica.health.MemberWatch;
 import dev.lockstep.replica.health.Remarks;
 import dev.lockstep.replica.health.ServiceWatch;
 import dev.lockstep.replica.health.StatusReport;
+import dev.lockstep.replica.log.DiskLog;
 import dev.lockstep.replica.log.FreeSpace;
 import dev.lockstep.replica.log.ReplicaStorage;
 import dev.lockstep.replica.log.VoteLog;
@@ -38,6 +39,7 @@ import dev.lockstep.replica.runtime.ReplicaSetup;
 import dev.lockstep.replica.runtime.StopSwitch;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.Environment;
+import dev.lockstep.storage.StopCheckpoint;
 import dev.lockstep.storage.TaskQueue;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -133,6 +135,9 @@ public final class ReplicaAssembly {
     executor.setRule(given.rules().delivery());
     executor.start();
     serviceWatch.begin(environment.queue("watch"));
+    if (serviceWatch.isNewCode() && log instanceof DiskLog disk) {
+      StopCheckpoint.drop(given.data().orElseThrow(), store, disk.firstDecision());
+    }
     StartState state =
         trusting(
             log.start(care.restore(log, store, stored, executor::restore)), given.givenViews());
@@ -159,7 +164,7 @@ public final class ReplicaAssembly {
     executor.hand(List.of()); // a first state may have a deadline too
     tellDeadline();
     status.begin(new Remarks(ofTheMachine, care, serviceWatch), registry, environment::nanoTime);
-    care.begin(status);
+    care.begin(status, executor::nanosSinceSnapshot);
     protocol.loop().repeat(this::followVersions, 1000);
   }
 
@@ -409,6 +414,15 @@ public final class ReplicaAssembly {
   }
 
   // ---- the end
+
+  /** Before a replica that works is stopped. */
+  void prepareStop() {
+    try {
+      care.checkpointBeforeStop();
+    } catch (IOException e) {
+      LOG.info("replica {}: takes no checkpoint before it stops: {}", self, e.getMessage());
+    }
+  }
 
   /**
    * Ends the threads that work, from the outside in, and waits for them. The replica must have

@@ -319,6 +319,9 @@ public final class ReplicaServer {
    * itself does not wait, since all is waiting for that one.
    */
   public void release() {
+    if (failStop.reasonOrNull() == null && !failStop.isOwn(Thread.currentThread())) {
+      parts.prepareStop();
+    }
     closing.run(threads.name("close"), this::releaseParts);
   }
 

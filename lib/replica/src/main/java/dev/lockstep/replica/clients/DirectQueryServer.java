@@ -15,6 +15,7 @@ import dev.lockstep.network.wire.ProgressQuery;
 import dev.lockstep.network.wire.ServiceRange;
 import dev.lockstep.network.wire.StatusQuery;
 import dev.lockstep.network.wire.VersionsQuery;
+import dev.lockstep.network.wire.WatchQuery;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Endorsement;
@@ -34,6 +35,7 @@ import dev.lockstep.replica.health.StatusReport;
 import dev.lockstep.replica.runtime.ProtocolLoop;
 import dev.lockstep.replica.runtime.ReplicaCounters;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -65,6 +67,11 @@ public final class DirectQueryServer {
   private final Executor worker;
   private final ServiceFailures failures;
   private final DirectQuerySlots slots = new DirectQuerySlots();
+
+  /** Watches last for seconds, so they take no room from other queries. */
+  private final DirectQuerySlots watchSlots = new DirectQuerySlots();
+
+  private final boolean watches;
   private DirectQuery.Answer lastStatus = DirectQuery.Answer.later();
   private long lastStatusAt = System.nanoTime() - STATUS_NANOS;
 
@@ -81,6 +88,8 @@ public final class DirectQueryServer {
       ReplicaCounters counters) {
     service = given.service;
     signs = NoteSigner.isAllowed(given.cluster, given.settings);
+    // A verifier must see each read first.
+    watches = executor.canWatch() && given.requestVerifier == null;
     this.protocol = protocol;
     this.executor = executor;
     this.watch = watch;
@@ -124,15 +133,25 @@ public final class DirectQueryServer {
     String refusal = refusal(query);
     if (refusal != null) {
       return query.reply(protocol.view().id(), DirectQuery.Answer.refused(refusal));
-    } else if (!slots.take(client, query.query().length())) {
+    } else if (!slotsOf(query).take(client, query.query().length())) {
       return query.busy(protocol.view().id());
     }
     protocol.post(new Call(client, claims, query)::begin);
     return null;
   }
 
+  private static boolean isWatch(DirectQuery query) {
+    return !query.attest() && WatchQuery.isOne(query.query().array());
+  }
+
+  private DirectQuerySlots slotsOf(DirectQuery query) {
+    return isWatch(query) ? watchSlots : slots;
+  }
+
   private @Nullable String refusal(DirectQuery query) {
-    if (!query.attest()) {
+    if (isWatch(query)) {
+      return watches ? null : "its service's reads cannot be watched";
+    } else if (!query.attest()) {
       return service instanceof DirectQueries
               || asks(query, HealthQuery.QUESTION)
               || asks(query, StatusQuery.QUESTION)
@@ -223,12 +242,29 @@ public final class DirectQueryServer {
         MessageContext context,
         BiFunction<byte[], CallKind, @Nullable String> refusals,
         BooleanSupplier verified) {
+      if (isWatch(query) && verified.getAsBoolean()) {
+        watch(context, refusals);
+        return 0;
+      }
       DirectQuery.Answer given = verified.getAsBoolean() ? ask(context, refusals) : null;
       // The service may have lost its state in this very query.
       DirectQuery.Answer answer =
           given != null && verified.getAsBoolean() ? given : DirectQuery.Answer.later();
       protocol.post(core -> onExecuted(core, context.instance(), answer));
       return answer.payload().length;
+    }
+
+    private void watch(
+        MessageContext context, BiFunction<byte[], CallKind, @Nullable String> refusals) {
+      byte[] read = WatchQuery.read(query.query().array());
+      CompletableFuture<Void> change =
+          refusals.apply(read, CallKind.UNORDERED) == null
+              ? executor.watch(read, context)
+              : new CompletableFuture<>();
+      DirectQuery.Answer empty = new DirectQuery.Answer(DirectQuery.Status.ANSWERED, new byte[0]);
+      change
+          .completeOnTimeout(null, WatchQuery.LIFETIME.toMillis(), TimeUnit.MILLISECONDS)
+          .thenRun(() -> protocol.post(core -> finish(empty)));
     }
 
     private DirectQuery.Answer ask(
@@ -282,7 +318,7 @@ public final class DirectQueryServer {
     }
 
     private void finish(DirectQuery.Answer answer) {
-      slots.release(client);
+      slotsOf(query).release(client);
       out.reply(client, query.reply(protocol.view().id(), answer));
     }
   }

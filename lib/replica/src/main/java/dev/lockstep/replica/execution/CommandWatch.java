@@ -32,6 +32,7 @@ public final class CommandWatch {
   private final long limitNanos;
   private final Supplier<Thread> executing;
   private @Nullable RunningCommand seen;
+  private @Nullable MigrationProgress migration;
   private long lookedAt;
   private long sampleAtAge;
   private volatile long ageNanos;
@@ -43,21 +44,39 @@ public final class CommandWatch {
     limitNanos = limit.toNanos();
   }
 
+  /** From now on a migration's time counts from its last progress. */
+  public void follow(MigrationProgress progress) {
+    migration = progress;
+  }
+
   public void look(long nowNanos) {
     RunningCommand before = seen;
     RunningCommand now = marker.running().orElse(null);
     long gap = Math.min(nowNanos - lookedAt, MAX_GAP_NANOS);
     seen = now;
     lookedAt = nowNanos;
+    MigrationProgress progress =
+        now != null && now.position() == RunningCommand.UPGRADE ? migration : null;
     if (now == null
         || before == null
         || now.serial() != before.serial()
         || now.position() != before.position()) {
+      if (progress != null) {
+        progress.begin(nowNanos);
+      }
       if (before != null && ageNanos >= limitNanos) {
         LOG.warn("replica {}: its service has finished {}", self, before.describe());
       }
       ageNanos = 0;
       sampleAtAge = 0;
+      return;
+    }
+    if (progress != null && progress.hasAdvanced(nowNanos)) {
+      if (now.stuck()) {
+        marker.sample(now, false, "");
+      }
+      ageNanos = 0;
+      sampleAtAge = limitNanos / 2;
       return;
     }
     long age = ageNanos + gap;
@@ -90,7 +109,7 @@ public final class CommandWatch {
     return marker.running().filter(RunningCommand::stuck);
   }
 
-  /** How long the present command has run. Any thread. */
+  /** How long the present command has run, or a migration since its last progress. Any thread. */
   public double seconds() {
     return ageNanos / 1e9;
   }

@@ -125,6 +125,7 @@ public final class ServiceExecutor {
   private final List<Result> results = new ArrayList<>();
 
   private final AtomicLong untakenBytes = new AtomicLong();
+  private final AtomicLong nanosSinceSnapshot = new AtomicLong();
 
   /** What is left of the bundle that the thread has taken last. */
   private Iterator<Work> begun = Collections.emptyIterator();
@@ -561,7 +562,13 @@ public final class ServiceExecutor {
             .withNumberFloor(numberFloors.applyAsLong(instance));
   }
 
+  /** How long it has executed batches since its last snapshot or its start. Any thread. */
+  public long nanosSinceSnapshot() {
+    return nanosSinceSnapshot.get();
+  }
+
   private void fix(OwnCheckpoint taking) {
+    nanosSinceSnapshot.set(0);
     try {
       taking.setHostPart(guard.fix(taking.instance(), inForce.fix(taking.instance(), keys.fix())));
       taking.onFixed(tentative.deliveredState());
@@ -654,8 +661,11 @@ public final class ServiceExecutor {
   }
 
   private Executed execute(Delivery delivery) {
+    long start = clock.getAsLong();
     Executed executed = effects.end(begin(delivery).finish());
-    accounts.onBatch(delivery, clock.getAsLong());
+    long end = clock.getAsLong();
+    nanosSinceSnapshot.addAndGet(end - start);
+    accounts.onBatch(delivery, end);
     return executed;
   }
 
@@ -664,6 +674,9 @@ public final class ServiceExecutor {
     keys.deliver();
     guard.deliver(executed.instance(), thrown.isVerified());
     listener.onExecuted(executed.instance(), thrown.isVerified());
+    if (state instanceof StoredState stored) {
+      stored.store().watches().completeDue();
+    }
     return executed;
   }
 
@@ -699,6 +712,22 @@ public final class ServiceExecutor {
         marker,
         times,
         clock);
+  }
+
+  /** Whether {@link #watch} works. */
+  public boolean canWatch() {
+    return state instanceof StoredState;
+  }
+
+  /** Executes a read for the keys that it gets, and watches them. On the service's thread. */
+  public CompletableFuture<Void> watch(byte[] read, MessageContext context) {
+    return ((StoredState) state)
+        .store()
+        .watches()
+        .watch(
+            () ->
+                ReadExecution.read(
+                    service, read, context, thrown -> failures.onReadException(context, thrown)));
   }
 
   /** Which commands of recent requests threw. */

@@ -10,6 +10,7 @@ import dev.lockstep.replica.execution.CodeFindings;
 import dev.lockstep.replica.execution.CommandWatch;
 import dev.lockstep.replica.execution.EffectCheck;
 import dev.lockstep.replica.execution.EffectDigests;
+import dev.lockstep.replica.execution.MigrationProgress;
 import dev.lockstep.replica.execution.ServiceCode;
 import dev.lockstep.replica.execution.ServiceExecutor;
 import dev.lockstep.replica.execution.ServiceFailures;
@@ -87,6 +88,11 @@ public final class ServiceWatch {
 
     CommandMarker marker = openMarker(given);
     commands = new CommandWatch(given.self(), marker, given.stuckAfter(), executor::executing);
+    if (stored != null) {
+      commands.follow(
+          new MigrationProgress(
+              stored.store(), line -> LOG.info("replica {}: {}", given.self(), line)));
+    }
     EffectDigests digests = new EffectDigests(given.service(), stored, this::onFinal);
     check.ifPresent(each -> digests.withStates(each::onState));
     executor.observe(digests, marker);
@@ -168,6 +174,11 @@ public final class ServiceWatch {
       }
     }
     divergence.onNewCode();
+  }
+
+  /** See {@link EffectCheck#isNewCode}. */
+  public boolean isNewCode() {
+    return check.filter(EffectCheck::isNewCode).isPresent();
   }
 
   public VersionInForce inForce() {

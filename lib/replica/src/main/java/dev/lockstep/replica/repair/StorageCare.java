@@ -30,6 +30,7 @@ import dev.lockstep.storage.DamagedLog;
 import dev.lockstep.storage.DecisionSource;
 import dev.lockstep.storage.Environment;
 import dev.lockstep.storage.LastBackup;
+import dev.lockstep.storage.StopCheckpoint;
 import dev.lockstep.storage.TaskQueue;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -45,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,6 +63,8 @@ public final class StorageCare implements PeerRepairs.Connection {
   private static final long SUMMARY_MILLIS = 2000;
   private static final long LOOK_MILLIS = 250;
   private static final long END_SECONDS = 10;
+  private static final long STOP_SECONDS = 5;
+  private static final long STOP_LOOK_MILLIS = 10;
 
   private final ReplicaSetup given;
   private final int self;
@@ -94,6 +98,7 @@ public final class StorageCare implements PeerRepairs.Connection {
   private volatile long startedFrom = -1;
 
   private @Nullable Opened opened;
+  private volatile CheckpointThread.Task beforeStop = () -> {};
 
   private record Opened(
       DiskLog log, CheckpointStore store, CheckpointRepair pieces, Optional<StoredState> stored) {}
@@ -206,7 +211,7 @@ public final class StorageCare implements PeerRepairs.Connection {
   }
 
   /** When the core runs, and before its links listen. */
-  public void begin(StatusReport status) throws IOException {
+  public void begin(StatusReport status, LongSupplier nanosSinceSnapshot) throws IOException {
     isRunning = true;
     Opened on = opened;
     if (on == null) {
@@ -240,13 +245,56 @@ public final class StorageCare implements PeerRepairs.Connection {
             environment::nanoTime);
     Vouching vouching = new Vouching(given, environment, core, links, () -> obstacle(status.ask()));
     BackupServer backups = new BackupServer(data, on.store, vouching, core, environment);
+    WorkCheckpoints forWork =
+        new WorkCheckpoints(self, asking(status), nanosSinceSnapshot, environment::nanoTime);
+    beforeStop = () -> checkpointBeforeStop(forWork, asking(status), on.store);
     repeat(
         "renewal",
         LOOK_MILLIS,
         () -> {
           renewal.look(needsRenewal(on));
           backups.look();
+          forWork.look();
         });
+  }
+
+  private WorkCheckpoints.Core asking(StatusReport status) {
+    return new WorkCheckpoints.Core() {
+      @Override
+      public boolean isTaking() throws IOException {
+        return core.isTakingCheckpoint();
+      }
+
+      @Override
+      public boolean ask() throws IOException {
+        return obstacle(status.ask()).isEmpty() && core.takeCheckpointSoon();
+      }
+    };
+  }
+
+  /**
+   * Takes a checkpoint if that shortens the next start, and waits for it for a while. Any thread.
+   */
+  public void checkpointBeforeStop() throws IOException {
+    beforeStop.run();
+  }
+
+  private void checkpointBeforeStop(
+      WorkCheckpoints forWork, WorkCheckpoints.Core taker, CheckpointStore store)
+      throws IOException {
+    if (!forWork.paysAtStop() || !taker.ask()) {
+      return;
+    }
+    long from = environment.nanoTime();
+    while (taker.isTaking()) {
+      if (environment.nanoTime() - from > TimeUnit.SECONDS.toNanos(STOP_SECONDS)) {
+        return;
+      }
+      environment.sleep(STOP_LOOK_MILLIS);
+    }
+    for (long newest : store.instances().stream().limit(1).toList()) {
+      StopCheckpoint.note(given.data().orElseThrow(), newest);
+    }
   }
 
   private double secondsSinceBackup(Path data) {

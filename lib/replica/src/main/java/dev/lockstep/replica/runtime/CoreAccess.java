@@ -38,6 +38,16 @@ public record CoreAccess(ProtocolLoop protocol) {
     protocol.post(core -> core.extraCheckpoints().takeFrom(instance));
   }
 
+  /** Returns whether one is on its way because of this. */
+  public boolean takeCheckpointSoon() throws IOException {
+    return ask(
+        core -> {
+          boolean wasBusy = core.extraCheckpoints().isBusy();
+          core.checkpointSoon();
+          return !wasBusy && core.extraCheckpoints().isBusy();
+        });
+  }
+
   public long lastDelivered() {
     return protocol.status().lastDelivered();
   }

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.storage.CommandMarker;
+import dev.lockstep.storage.RunningCommand;
+import dev.lockstep.storage.rolling.RollingStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,6 +84,31 @@ class CommandWatchTest {
                   assertThat(command.stack()).hasSizeLessThan(4096).doesNotContain("\u001b"));
       Files.write(other.resolve("running-command"), Arrays.copyOf(good, at));
       assertThat(CommandMarker.read(other)).isEmpty();
+    }
+  }
+
+  @Test
+  void aMigrationIsStuckOnlyWhenItStandsStillOrGoesInACircle() {
+    RollingStore store = RollingStore.onHeap();
+    store.put(new byte[1], new byte[1]);
+    List<String> lines = new ArrayList<>();
+    watch.follow(new MigrationProgress(store, lines::add));
+    marker.advanceTo(RunningCommand.UPGRADE);
+    pass(2);
+    for (int i = 0; i < 10; i++) {
+      store.put(new byte[1], new byte[1]);
+      pass(2);
+      assertThat(watch.stuck()).isEmpty();
+    }
+    assertThat(lines).endsWith("migrating 1 entries: 10 reads and writes so far");
+    pass(2);
+    pass(2);
+    assertThat(watch.stuck()).isPresent();
+
+    for (int i = 0; i < 12; i++) {
+      store.scan(null, null, (key, value) -> true);
+      pass(2);
+      assertThat(watch.stuck().isPresent()).isEqualTo(i == 11);
     }
   }
 }

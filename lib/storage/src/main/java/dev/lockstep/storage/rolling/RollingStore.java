@@ -60,6 +60,7 @@ public final class RollingStore implements SortedStore {
 
   private final HeldChanges held = new HeldChanges();
   private final EmptyRanges empty = new EmptyRanges();
+  private final KeyWatches watches = new KeyWatches();
 
   private SegmentWriter writer;
   private Changes open = new Changes();
@@ -135,6 +136,7 @@ public final class RollingStore implements SortedStore {
 
   @Override
   public byte @Nullable [] get(byte[] key) {
+    watches.onRead(key);
     Change found = onHeap(key);
     byte[] value;
     try {
@@ -233,6 +235,7 @@ public final class RollingStore implements SortedStore {
     requireWhole();
     isWriting = true;
     prefetched.remove(key);
+    watches.onWritten(key);
     recentLength = Change.lengthOf(change.value());
     count(key, oldLength, -1);
     count(key, recentLength, 1);
@@ -285,7 +288,6 @@ public final class RollingStore implements SortedStore {
     for (Undo step : settled) {
       if (step instanceof Sealed) {
         writer.submit(held.removeOldest());
-        steps.setRelease(steps.getPlain() + 1);
       }
     }
     settled.clear();
@@ -333,6 +335,10 @@ public final class RollingStore implements SortedStore {
     writer.unwritten.forEach(each -> cursors.add(Cursor.over(each.byKey, from, to, backward)));
     cursors.add(writer.queue().index().scan(from, to, backward));
     return new MergedCursor(cursors, backward);
+  }
+
+  public KeyWatches watches() {
+    return watches;
   }
 
   /** Grows with each entry that is written or scanned, and so shows progress. Any thread. */

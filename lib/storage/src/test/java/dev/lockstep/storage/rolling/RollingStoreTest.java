@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,5 +187,18 @@ class RollingStoreTest {
     assertThatThrownBy(() -> write(failing, 1, 100, 100)).isInstanceOf(InternalError.class);
     assertThat(failing.failures).hasSize(1);
     assertThatThrownBy(() -> failing.content(early)).isInstanceOf(InternalError.class);
+  }
+
+  @Test
+  void aWatchEndsAfterAWriteToAKeyThatItsReadGot() {
+    KeyWatches watches = first.store.watches();
+    CompletableFuture<Void> watch = watches.watch(() -> first.store.get(key(1)));
+    first.store.get(key(2));
+    first.store.put(key(2), new byte[1]);
+    watches.completeDue();
+    first.store.put(key(1), new byte[1]);
+    assertThat(watch).isNotDone();
+    watches.completeDue();
+    assertThat(watch).isDone();
   }
 }

@@ -69,6 +69,7 @@ public final class Decay {
     int asker = peers.get(random.nextInt(peers.size()));
     for (int i = 0; i < QUESTIONS; i++) {
       boolean isOwn = i % (QUESTIONS / 2) == 0;
+      boolean isForWork = i % 2 == 1;
       world.schedule(
           world.now() + (until - world.now()) * i / QUESTIONS,
           () ->
@@ -77,6 +78,8 @@ public final class Decay {
                     if (isOwn) {
                       core.extraCheckpoints()
                           .takeFrom(core.lastDelivered() + core.view().window() + 1);
+                    } else if (isForWork) {
+                      core.checkpointSoon();
                     } else if (core.peers().contains(asker)) {
                       core.extraCheckpoints().hashFor(asker, core.lastDelivered() + 1);
                     }

@@ -13,6 +13,7 @@ import dev.lockstep.protocol.ledger.RepairRule;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.rules.RestartRule;
+import dev.lockstep.protocol.rules.TransferRule;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.machine.Flaw;
 import dev.lockstep.simulator.plan.Restrictions;
@@ -27,6 +28,18 @@ final class StorageMutants {
 
   static List<Mutant> all() {
     return List.of(
+        breaks(
+                "checkpoint-ahead-of-service",
+                "a checkpoint is taken at once, although the service is behind")
+            .in(
+                TransferRule.class,
+                new TransferRule() {
+                  @Override
+                  public boolean takesAtOnce(boolean isServiceAtLast) {
+                    return true;
+                  }
+                })
+            .onlyIn("StallCheckpointsTest", "none of 500 runs with decay did"),
         // Votes and promises.
         breaks("votes-forgotten", "a restarted replica does not remember its votes")
             .at(forgetting(Flaws::isVote))

@@ -123,6 +123,7 @@ public final class CodeTrial {
     }
     ProgressLines lines = new ProgressLines(out, Duration.ofSeconds(5));
     history.reporting(instance -> lines.offer(() -> "replaying instance " + instance));
+    history.reportingMigration(line -> lines.offer(() -> line));
     ClassLoader own = Thread.currentThread().getContextClassLoader();
     Path scratch = Files.createTempDirectory(work, "lockstep-replay-");
     Cleanup cleanup = new Cleanup(() -> FolderTrees.delete(scratch));

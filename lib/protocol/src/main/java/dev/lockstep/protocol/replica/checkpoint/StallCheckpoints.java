@@ -82,6 +82,26 @@ public final class StallCheckpoints {
     }
   }
 
+  /**
+   * The host wants one soon, also if no instance follows (RULES 51). Not during a peer's transfer,
+   * which needs those of the schedule to be kept.
+   */
+  public void takeSoon() {
+    if (checkpoints.isSought()
+        || checkpoints.extra().isBusy()
+        || checkpoints.keptOrNull(log.last()) != null) {
+      return;
+    }
+    if (rule.takesAtOnce(isServiceAtLast.getAsBoolean())
+        && rule.mayCheckpoint(views)
+        && checkpoints.canTakeLate()) {
+      undoTentative.run();
+      checkpoints.takeLate();
+    } else {
+      checkpoints.extra().takeFrom(log.last() + 1);
+    }
+  }
+
   /** This replica's state is not verified, and a member claims a hash for its last instance. */
   public void onClaimOfLast() {
     if (isServiceAtLast.getAsBoolean() && !checkpoints.isTaking() && rule.hashesInStall()) {

@@ -129,4 +129,25 @@ class StallCheckpointsTest {
     askFor(2 * STALL_PERIODS);
     assertThat(facts.stored).isEmpty();
   }
+
+  @Test
+  void theHostGetsOneAtOnceOnlyIfTheServiceHasExecutedAll() {
+    stalls.takeSoon();
+    assertThat(facts.stored).extracting(Checkpoint::instance).containsExactly(10L);
+    Checkpoint taken = facts.stored.get(0);
+    checkpoints.onTaken(taken, CheckpointHead.manifestOfOwn(taken, PIECE));
+
+    deliverUpTo(11);
+    isServiceAtLast = false;
+    stalls.takeSoon();
+    assertThat(facts.stored).hasSize(1);
+    assertThat(checkpoints.extra().isWanted(12)).isTrue();
+  }
+
+  @Test
+  void theHostGetsNoneDuringAPeersTransfer() {
+    checkpoints.onSought(1);
+    stalls.takeSoon();
+    assertThat(checkpoints.extra().isBusy()).isFalse();
+  }
 }
