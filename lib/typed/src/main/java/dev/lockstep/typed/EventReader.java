@@ -57,6 +57,9 @@ public final class EventReader<E> {
   private final SealedCalls sealing;
   private final Invoker invoker;
 
+  /** A read beyond the end, which looks only at the entry that each append changes. */
+  private final byte[] watched;
+
   /** Spares a follower of a filtered log to have the same events passed over again. */
   private volatile Passed passed = new Passed(0, 0);
 
@@ -74,6 +77,9 @@ public final class EventReader<E> {
     this.hasTimes = hasTimes;
     this.sealing = sealing;
     this.invoker = invoker;
+    watched =
+        CanonicalJson.write(
+            EventLogs.READ + " ", EventLogs.QUERY, new EventLogs.Query(log, Long.MAX_VALUE, 1), 1);
   }
 
   /** A reader that calls through a {@code ServiceProxy}, which stays the caller's to close. */
@@ -188,9 +194,32 @@ public final class EventReader<E> {
 
   /**
    * As {@link #page}, for a loop that waits for events. If there are none or the group does not
-   * answer, it completes with an empty list after a pause of 200 ms.
+   * answer, it waits for a replica's hint that the log has grown, and completes with an empty list
+   * after 200 ms at most.
    */
   public CompletableFuture<List<Event<E>>> poll(long after) {
+    CompletableFuture<Void> hint = invoker.nextChange(watched);
+    return patientPage(after)
+        .thenCompose(events -> events.isEmpty() ? await(hint, after) : completedFuture(events));
+  }
+
+  /** A false hint costs one page, and does not shorten the pause. */
+  private CompletableFuture<List<Event<E>>> await(CompletableFuture<Void> hint, long after) {
+    CompletableFuture<List<Event<E>>> result = new CompletableFuture<>();
+    Passed before = passed;
+    hint.thenCompose(any -> result.isDone() ? result : patientPage(after))
+        .whenComplete(
+            (events, failure) -> {
+              if (failure != null) {
+                result.completeExceptionally(failure);
+              } else if (!events.isEmpty() || !passed.equals(before)) {
+                result.complete(events);
+              }
+            });
+    return result.completeOnTimeout(List.of(), IDLE_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  private CompletableFuture<List<Event<E>>> patientPage(long after) {
     return page(after, MAX_PAGE)
         .exceptionallyCompose(
             failure -> isUnsent(failure.getCause()) ? page(after, MAX_PAGE) : failedFuture(failure))
@@ -201,13 +230,7 @@ public final class EventReader<E> {
                 throw new CompletionException(cause);
               }
               return List.of();
-            })
-        .thenCompose(
-            events ->
-                events.isEmpty()
-                    ? new CompletableFuture<List<Event<E>>>()
-                        .completeOnTimeout(events, IDLE_MILLIS, TimeUnit.MILLISECONDS)
-                    : completedFuture(events));
+            });
   }
 
   /** That happens once when a session has expired, and each time when the proxy is closed. */

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
@@ -242,6 +243,9 @@ class EventLogTest {
                 getClass().getClassLoader(),
                 new Class<?>[] {Invoker.class},
                 (self, method, arguments) -> {
+                  if (method.getName().equals("nextChange")) {
+                    return new CompletableFuture<>();
+                  }
                   Exception failure = script.next().get();
                   return failure == null
                       ? method.invoke(invoker, arguments)

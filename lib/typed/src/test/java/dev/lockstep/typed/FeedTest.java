@@ -10,10 +10,14 @@ import dev.lockstep.api.ServiceHost;
 import dev.lockstep.testkit.TestClock;
 import dev.lockstep.testkit.TestContexts;
 import dev.lockstep.testkit.TestHost;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +67,30 @@ class FeedTest {
 
   private String read(String command) {
     return new String(acme.invokeUnordered(command.replace('\'', '"').getBytes(UTF_8)), UTF_8);
+  }
+
+  /** Counts the reads, and gives this hint. */
+  private EventReader<Note> hinted(CompletableFuture<Void> hint, List<String> calls) {
+    return EventReader.of(
+        "notes",
+        Note.class,
+        (Invoker)
+            Proxy.newProxyInstance(
+                Invoker.class.getClassLoader(),
+                new Class<?>[] {Invoker.class},
+                (self, method, arguments) -> {
+                  calls.add(method.getName());
+                  return method.getName().equals("nextChange")
+                      ? hint
+                      : method.invoke(acme, arguments);
+                }));
+  }
+
+  @Test
+  void aFalseHintCostsOneRead() {
+    List<String> calls = new CopyOnWriteArrayList<>();
+    assertThat(hinted(CompletableFuture.completedFuture(null), calls).poll(0).join()).isEmpty();
+    assertThat(calls).containsExactly("nextChange", "invokeUnorderedAsync", "invokeUnorderedAsync");
   }
 
   @Test
