@@ -263,16 +263,18 @@ final class Journal implements AutoCloseable {
   }
 
   /** The answer to {@link Operation#OPENINGS} for one who may see these clients' calls, or null. */
-  byte @Nullable [] openings(long tile, Predicate<UUID> clients) {
-    if (tile < 0 || tile > Tile.lastIndex(0, size())) {
+  byte @Nullable [] openings(long run, Predicate<UUID> clients) {
+    if (run < 0 || run > size() / Openings.RUN) {
       return null;
     }
+    long first = run * Openings.RUN;
+    int count = (int) Math.min(Openings.RUN, size() - first);
     return read(
         tree -> {
-          List<Entry> entries = tree.tile(0, tile).entries();
-          ByteBuffer all = ByteBuffer.allocate(entries.size() * Opening.BYTES);
-          for (int i = 0; i < entries.size(); i++) {
-            Entry entry = entries.get(i);
+          Tile tile = tree.tile(0, first / Tile.WIDTH);
+          ByteBuffer all = ByteBuffer.allocate(count * Opening.BYTES);
+          for (int i = 0; i < count; i++) {
+            Entry entry = Entry.decode(tile.item((int) (first % Tile.WIDTH) + i));
             if (entry.isBlinded() && clients.test(entry.context().client())) {
               // A gap must not look like a refusal, so its header becomes one that does not fit.
               byte[] header = commands(entry.commandOffset(), Opening.BYTES);

@@ -19,11 +19,14 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets a client the openings that it may have, a tile at a time. It asks all members at once, and
+ * Gets a client the openings that it may have, a few at a time. It asks all members at once, and
  * believes a refusal only from f+1. Not thread-safe.
  */
 @NullMarked
 final class Openings {
+  /** The entries of one question, for each of which a replica reads its archive. Divides a tile. */
+  static final int RUN = 8;
+
   /** For so long a refusal holds without a new question. */
   private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -34,10 +37,10 @@ final class Openings {
   private final BiFunction<Integer, byte[], CompletableFuture<byte[]>> asking;
   private final Duration patience;
 
-  /** What each member has last said about {@link #tile}. */
+  /** What each member has last said about {@link #run}. */
   private Map<Integer, byte[]> answers = Map.of();
 
-  private long tile = -1;
+  private long run = -1;
   private long askedAt;
 
   Openings(
@@ -59,7 +62,7 @@ final class Openings {
       return null;
     }
     boolean isKnown =
-        tile == index / Tile.WIDTH
+        run == index / RUN
             && (fitting(index, entry) != null
                 || (isRefused(index) && System.nanoTime() - askedAt < REFUSAL_NANOS));
     if (!isKnown) {
@@ -70,7 +73,7 @@ final class Openings {
 
   @SuppressWarnings("FutureReturnValueIgnored") // a failed question is asked again
   private void ask(long index, Entry entry) {
-    tile = index / Tile.WIDTH;
+    run = index / RUN;
     askedAt = System.nanoTime();
     Map<Integer, byte[]> arriving = new ConcurrentHashMap<>();
     answers = arriving;
@@ -85,7 +88,7 @@ final class Openings {
           int id = member.replica();
           CompletableFuture<byte[]> last = questions.get(id);
           if (last == null || last.isDone()) {
-            CompletableFuture<byte[]> next = asking.apply(id, Operation.OPENINGS.withNumbers(tile));
+            CompletableFuture<byte[]> next = asking.apply(id, Operation.OPENINGS.withNumbers(run));
             questions.put(id, next);
             next.thenAccept(answer -> arriving.put(id, answer)).thenRun(arrivals::release);
           }
@@ -102,7 +105,7 @@ final class Openings {
 
   /** What the members have said in the place of this entry. */
   private List<byte[]> said(long index) {
-    int from = (int) (index % Tile.WIDTH) * Opening.BYTES;
+    int from = (int) (index % RUN) * Opening.BYTES;
     return answers.values().stream()
         .filter(answer -> answer.length >= from + Opening.BYTES)
         .map(answer -> Arrays.copyOfRange(answer, from, from + Opening.BYTES))

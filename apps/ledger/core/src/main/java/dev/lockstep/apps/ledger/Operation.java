@@ -42,8 +42,8 @@ enum Operation {
    */
   SET_AUDITORS(-1),
   /**
-   * Direct: the i64 index of a tile of entries. Answers an {@link Opening} for each of them, or
-   * zeros in its place. Only auditors get those of other clients.
+   * Direct: the i64 index of a run of eight entries. Answers an {@link Opening} for each of them,
+   * or zeros in its place. Only auditors get those of other clients.
    */
   OPENINGS(Long.BYTES),
   /** Ordered; as CALL, and an entry with the caller's enrolment follows. */
