@@ -11,13 +11,15 @@ import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Seals with the keys that the view publishes, and opens with the key ring of the client's
- * organisation. It keeps no key in memory, so an erasure holds at once.
+ * organisation. It keeps no subject's key in memory, so an erasure holds at once.
  */
 @NullMarked
 final class RingSealer implements Sealer {
@@ -25,6 +27,9 @@ final class RingSealer implements Sealer {
 
   /** The folder with the ring; null for a client without a folder. */
   private final @Nullable Path rings;
+
+  /** The ring's sealing keys, because deriving a pair takes as long as opening a value. */
+  private final Map<Bytes, Hpke> pairs = new ConcurrentHashMap<>();
 
   private volatile boolean hasAskedForView;
 
@@ -50,7 +55,7 @@ final class RingSealer implements Sealer {
       Ciphertext sealed;
       if (audience.subject().isPresent()) {
         KeyRing ring = ring();
-        if (ring.sealingKey(required(view, author)).isEmpty()) {
+        if (!ring.hasSealingKey(required(view, author))) {
           // An erasure in the organisation's real ring would miss a key that is made here.
           throw Sealer.refusal(
               ring.folder()
@@ -163,7 +168,7 @@ final class RingSealer implements Sealer {
       } else if (place < sealed.wrapped().size()) {
         Ciphertext.Wrapped wrapped = sealed.wrapped().get(place);
         key =
-            ring.sealingKey(wrapped.sealingKey())
+            pair(ring, wrapped.sealingKey())
                 .flatMap(pair -> pair.open(context, wrapped.key().array()));
       }
       return key.flatMap(found -> sealed.open(found, context));
@@ -171,5 +176,14 @@ final class RingSealer implements Sealer {
       throw new InvocationException(
           InvocationException.Outcome.EXECUTED, "the result cannot be opened: " + e.getMessage());
     }
+  }
+
+  private Optional<Hpke> pair(KeyRing ring, Bytes published) throws IOException {
+    if (!ring.hasSealingKey(published)) {
+      return Optional.empty();
+    } else if (!pairs.containsKey(published)) {
+      ring.sealingKey(published).ifPresent(pair -> pairs.put(published, pair));
+    }
+    return Optional.ofNullable(pairs.get(published));
   }
 }

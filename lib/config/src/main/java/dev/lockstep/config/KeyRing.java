@@ -87,6 +87,11 @@ public record KeyRing(Path folder) {
             () -> new ConfigException(folder + " is not a key ring that this user can read"));
   }
 
+  /** Whether {@link #sealingKey} has this one. It spares the arithmetic. */
+  public boolean hasSealingKey(Bytes published) {
+    return Files.isReadable(folder.resolve(SEALING).resolve(HEX.formatHex(published.array())));
+  }
+
   /** The pair with this public key, if it is or was this ring's. */
   public Optional<Hpke> sealingKey(Bytes published) throws IOException {
     return read(folder.resolve(SEALING).resolve(HEX.formatHex(published.array()))).map(Hpke::new);

@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,15 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class SealedCalls {
   private static final String NO_ARGUMENT = "{\"type\":\"object\",\"nullable\":true}";
+
+  /** With two processors, the default of futures would start a thread for each call. */
+  private static final Executor THREADS =
+      Executors.newCachedThreadPool(
+          task -> {
+            Thread thread = new Thread(task, "lockstep-sealing");
+            thread.setDaemon(true);
+            return thread;
+          });
 
   private final Optional<String> declared;
 
@@ -51,9 +63,11 @@ public final class SealedCalls {
     return new SealedCalls(Optional.empty(), Optional.of("{" + result.schema(Codec.CLIENT) + "}"));
   }
 
-  /** Whether {@link #seal} does any work, and so may wait for a disk or for the group. */
-  public boolean seals() {
-    return argument != null;
+  /** Runs a step that {@linkplain #seal seals}, on another thread if that may wait for a disk. */
+  public <T> CompletableFuture<T> sealing(Supplier<CompletableFuture<T>> step) {
+    return argument == null
+        ? step.get()
+        : CompletableFuture.supplyAsync(step, THREADS).thenCompose(sent -> sent);
   }
 
   /**
@@ -181,7 +195,7 @@ public final class SealedCalls {
    * Runs a step that {@linkplain #open opens}. That reads files, so it leaves the network's thread.
    */
   public <A, B> CompletableFuture<B> opening(CompletableFuture<A> reply, Function<A, B> step) {
-    return result == null ? reply.thenApply(step) : reply.thenApplyAsync(step);
+    return result == null ? reply.thenApply(step) : reply.thenApplyAsync(step, THREADS);
   }
 
   private static JsonTree opened(JsonTree value, JsonTree schema, Invoker client) {

@@ -84,12 +84,9 @@ public final class TypedRoutes {
                         ? calls.invokeUnorderedAsync(command)
                         : calls.invokeOrderedAsync(command);
                   };
-              // Sealing may wait for a disk. The other thread continues this one's trace.
+              // Another thread continues this one's trace.
               CompletableFuture<byte[]> reply =
-                  sealing.seals()
-                      ? CompletableFuture.supplyAsync(Context.current().wrapSupplier(send))
-                          .thenCompose(sent -> sent)
-                      : send.get();
+                  sealing.sealing(Context.current().wrapSupplier(send));
               return sealing.opening(
                   TypedCalls.result(reply), json -> response(sealing.open(json, proxy)));
             });
