@@ -126,7 +126,7 @@
     <commons-csv.version>1.14.1</commons-csv.version>
     <commons-io.version>2.20.0</commons-io.version>
     <cvss-calculator.version>1.5.1</cvss-calculator.version>
-    <!-- The interpreter of contracts. Another version must reproduce the gas that its tests record. -->
+    <!-- Parses contracts. Another version must accept the same modules. Tests compare with its interpreter. -->
     <endive.version>1.2.0</endive.version>
     <maven-artifact.version>3.10.3</maven-artifact.version>
     <!-- The protocol buffers of Fabric, and the newest gRPC; both want protobuf-java 4. -->
@@ -507,6 +507,11 @@
       <dependency>
         <groupId>run.endive</groupId>
         <artifactId>runtime</artifactId>
+        <version>${endive.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>run.endive</groupId>
+        <artifactId>wasm</artifactId>
         <version>${endive.version}</version>
       </dependency>
       <dependency>

@@ -26,11 +26,16 @@
     </dependency>
     <dependency>
       <groupId>run.endive</groupId>
-      <artifactId>runtime</artifactId>
+      <artifactId>wasm</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>run.endive</groupId>
+      <artifactId>runtime</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.lockstep</groupId>

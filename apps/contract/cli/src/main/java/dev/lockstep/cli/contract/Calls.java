@@ -40,7 +40,7 @@ final class Calls {
     return Program.of(module, Rules.of(ContractService.VERSION));
   }
 
-  /** Why a module is refused. Unlike the group, this may quote the interpreter. */
+  /** Why a module is refused. Unlike the group, this may quote the parser. */
   static String flaw(InvalidModuleException refusal) {
     Throwable cause = refusal.getCause();
     return refusal.getMessage()

@@ -69,8 +69,8 @@ public record ContractLimits(
   }
 
   /**
-   * The code that replicas with this heap keep parsed. A JVM reports somewhat less than its {@code
-   * -Xmx}.
+   * The code that replicas with this heap keep compiled. A JVM reports somewhat less than its
+   * {@code -Xmx}.
    */
   public static long codeBytesFor(long heapBytes) {
     return Programs.codeBytesFor(heapBytes / 8 * 7);

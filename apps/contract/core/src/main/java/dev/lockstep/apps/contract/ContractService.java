@@ -88,7 +88,7 @@ public final class ContractService extends StoredQuotaService
   public List<String> warnings() {
     return programs.hasEvicted()
         ? List.of(
-            "its heap cannot keep the modules in use parsed, so calls are slow; give it 400 times their size")
+            "its heap cannot keep the modules in use compiled, so calls are slow; give it 400 times their size")
         : List.of();
   }
 

@@ -13,18 +13,20 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
-/** The stored modules. Those used last are kept parsed, and no result depends on which they are. */
+/**
+ * The stored modules. Those used last are kept compiled, and no result depends on which they are.
+ */
 @NullMarked
 final class Programs {
-  /** A parsed module takes up to about this many times its size. */
+  /** Above what any compiled module takes, which is up to 60 times its size. */
   private static final int HEAP_PER_CODE_BYTE = 100;
 
   private static final int CACHE_PART_OF_HEAP = 4;
 
-  private record Parsed(Program program, int codeBytes) {}
+  private record Cached(Program program, int codeBytes) {}
 
   private final SortedStore store;
-  private final Map<String, Parsed> cache = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<String, Cached> cache = new LinkedHashMap<>(16, 0.75f, true);
   private final long mostCodeBytes = codeBytesFor(Runtime.getRuntime().maxMemory());
   private volatile boolean hasEvicted;
   private long codeBytes;
@@ -33,7 +35,7 @@ final class Programs {
     this.store = store;
   }
 
-  /** How much code a replica with this heap keeps parsed. */
+  /** How much code a replica with this heap keeps compiled. */
   static long codeBytesFor(long heapBytes) {
     return heapBytes / CACHE_PART_OF_HEAP / HEAP_PER_CODE_BYTE;
   }
@@ -61,29 +63,29 @@ final class Programs {
 
   /** A module that is stored. */
   Program get(String hash) {
-    Parsed parsed = cache.get(hash);
-    if (parsed == null) {
-      parsed = parse(hash);
-      codeBytes += parsed.codeBytes;
-      for (Iterator<Parsed> oldest = cache.values().iterator();
+    Cached cached = cache.get(hash);
+    if (cached == null) {
+      cached = compile(hash);
+      codeBytes += cached.codeBytes;
+      for (Iterator<Cached> oldest = cache.values().iterator();
           codeBytes > mostCodeBytes && oldest.hasNext(); ) {
         codeBytes -= oldest.next().codeBytes;
         oldest.remove();
         hasEvicted = true;
       }
-      cache.put(hash, parsed);
+      cache.put(hash, cached);
     }
-    return parsed.program;
+    return cached.program;
   }
 
   /** A transferred state may be forged, and the cache outlives it. So the hash is checked. */
-  private Parsed parse(String hash) {
+  private Cached compile(String hash) {
     byte[] code = store.get(Keys.module(hash));
     if (code == null || !hash(code).equals(hash)) {
       throw new Trap("its code is damaged");
     }
     try {
-      return new Parsed(Program.ofStored(code), code.length);
+      return new Cached(Program.ofStored(code), code.length);
     } catch (InvalidModuleException e) {
       throw new Trap("its code is damaged");
     }

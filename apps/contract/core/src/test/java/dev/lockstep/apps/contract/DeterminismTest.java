@@ -49,7 +49,7 @@ class DeterminismTest {
     return lines;
   }
 
-  /** If this fails after an upgrade of the interpreter, existing groups would diverge. */
+  /** If this fails after a change of the engine, existing groups would diverge. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
   void resultsAndGasAreThoseOfTheirVersion(int version) throws IOException {

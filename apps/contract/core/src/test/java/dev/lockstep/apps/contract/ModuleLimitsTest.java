@@ -92,7 +92,6 @@ class ModuleLimitsTest {
     assertRefused("(module)".getBytes(StandardCharsets.UTF_8), "does not begin");
   }
 
-  /** The interpreter walks through all open blocks of the function at each branch. */
   @ParameterizedTest
   @ValueSource(strings = {"0c00", "4101 0d00", "4100 0e0000"})
   void aBranchPaysForTheBlocksAroundIt(String branch) {

@@ -16,19 +16,20 @@ import org.jspecify.annotations.NullMarked;
  * response.
  */
 @NullMarked
-final class Modules {
-  static final int TYPES = 1;
-  static final int GLOBALS = 6;
-  static final int EXPORTS = 7;
-  static final int ELEMENTS = 9;
-  static final int DATA = 11;
+public final class Modules {
+  public static final int TYPES = 1;
+  public static final int GLOBALS = 6;
+  public static final int EXPORTS = 7;
+  public static final int ELEMENTS = 9;
+  public static final int DATA = 11;
 
   /** The type of a function without parameters or result. */
-  static final int PLAIN = 0;
+  public static final int PLAIN = 0;
 
   /** The type of a function that takes a number. */
-  static final int TAKING = 1;
+  public static final int TAKING = 1;
 
+  private static final int START = 8;
   private static final int ONE_REGION = 2;
   private static final int TWO_REGIONS = 3;
   private static final int THREE_REGIONS = 4;
@@ -36,11 +37,15 @@ final class Modules {
   private final Map<Integer, List<String>> sections = new TreeMap<>();
   private int functions = 4;
 
-  Modules() {
+  public Modules() {
+    this(1);
+  }
+
+  public Modules(int tableEntries) {
     add(TYPES, "600000", "60017f00", "60017f017f", "60027f7f017f", "60037f7f7f017f", "60027f7f00");
     add(2, name("env") + name("db_write") + "0005", name("env") + name("query_chain") + "0002");
     add(2, name("env") + name("db_scan") + "0004", name("env") + name("db_next_value") + "0002");
-    add(4, "700001").add(5, "0020").add(GLOBALS, "7f01 418008 0b");
+    add(4, "7000" + number(tableEntries)).add(5, "0020").add(GLOBALS, "7f01 418008 0b");
     add(DATA, "00 41100b 15 1c000000 09000000 09000000" + text("{\"ok\":{}}"));
     exporting("interface_version_8", PLAIN, "00").exporting("deallocate", TAKING, "00");
     // Puts a region at global 0, its bytes behind it, and moves the global on.
@@ -56,18 +61,18 @@ final class Modules {
     return new Modules().exporting("migrate", TWO_REGIONS, "00 2001 2001 1001 1000 4110").build();
   }
 
-  Modules add(int section, String... entries) {
+  public Modules add(int section, String... entries) {
     sections.computeIfAbsent(section, id -> new ArrayList<>()).addAll(List.of(entries));
     return this;
   }
 
   /** The first function that a test adds has the index 8. The body starts with its locals. */
-  Modules exporting(String name, int type, String body) {
+  public Modules exporting(String name, int type, String body) {
     add(3, number(type)).add(10, sized(body + "0b"));
     return add(EXPORTS, name(name) + "00" + number(functions++));
   }
 
-  Modules executing(String instructions) {
+  public Modules executing(String instructions) {
     return exporting("execute", THREE_REGIONS, "00" + instructions + "4110");
   }
 
@@ -75,26 +80,30 @@ final class Modules {
     return exporting("query", TWO_REGIONS, "00" + instructions + "4110");
   }
 
-  byte[] build() {
+  public Modules starting(int function) {
+    return add(START, number(function));
+  }
+
+  public byte[] build() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.writeBytes(HexFormat.of().parseHex("0061736d01000000"));
     sections.forEach(
         (id, entries) -> {
           out.write(id);
-          out.writeBytes(
-              HexFormat.of().parseHex(sized(number(entries.size()) + String.join("", entries))));
+          String count = id == START ? "" : number(entries.size());
+          out.writeBytes(HexFormat.of().parseHex(sized(count + String.join("", entries))));
         });
     return out.toByteArray();
   }
 
-  /** In a form that is valid both with and without a sign. */
-  static String number(int value) {
-    return value < 64
-        ? HexFormat.of().toHexDigits((byte) value)
+  /** With its sign. If it is not negative, this form is also valid without one. */
+  public static String number(long value) {
+    return value >= -64 && value < 64
+        ? HexFormat.of().toHexDigits((byte) (value & 0x7f))
         : HexFormat.of().toHexDigits((byte) (value | 0x80)) + number(value >> 7);
   }
 
-  static String name(String name) {
+  public static String name(String name) {
     return sized(text(name));
   }
 

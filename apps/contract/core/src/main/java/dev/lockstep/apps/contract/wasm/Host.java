@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import run.endive.runtime.Instance;
 
 /** The functions that a contract imports, for one call. */
 @NullMarked
@@ -81,8 +80,8 @@ final class Host {
   }
 
   /** Returns the function's result, or anything if it has none. */
-  long call(String function, Instance instance, long[] arguments) {
-    Regions regions = new Regions(instance, gas);
+  long call(String function, Machine machine, long[] arguments) {
+    Regions regions = new Regions(machine, gas);
     if (function.startsWith("db_")) {
       gas.charge(Gas.STORE_ACCESS);
     }
@@ -106,14 +105,13 @@ final class Host {
           regions.allocate(
               querier.ask(
                   () -> regions.read(arguments[0], MAX_VALUE_BYTES, "a query"),
-                  heldPages(instance)));
+                  heldPages(machine)));
       default -> throw new Trap("it called " + function + ", which is not available");
     };
   }
 
-  private int heldPages(Instance instance) {
-    return instance.memory().pages()
-        + (rules.followsWasmd() ? ((MeteredMachine) instance.getMachine()).stackPages() : 0);
+  private int heldPages(Machine machine) {
+    return machine.memory().pages() + (rules.followsWasmd() ? machine.stackPages() : 0);
   }
 
   private byte[] key(Regions regions, long pointer) {

@@ -8,12 +8,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Runs the interpreter on a thread whose stack holds the deepest allowed recursion, whatever {@code
- * -Xss} says. Nothing interrupts that thread, because the interpreter would make a result of it.
+ * Runs contracts on a thread whose stack holds the deepest allowed recursion, whatever {@code -Xss}
+ * says. Nothing interrupts that thread, because an exception there becomes a result.
  */
 @NullMarked
 public final class LargeStack {
-  /** The deepest recursion takes about 9 MiB, in the frames of C1. */
+  /** Several times what the deepest recursion takes. */
   private static final long BYTES = 64L << 20;
 
   private static final Executor THREADS =
@@ -38,9 +38,7 @@ public final class LargeStack {
     }
   }
 
-  /**
-   * The interpreter wraps some errors. They depend on the machine, so they must stop the replica.
-   */
+  /** A library may wrap errors. They depend on the machine, so they must stop the replica. */
   static void rethrowErrorIn(RuntimeException thrown) {
     for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
       if (cause instanceof Error error) {

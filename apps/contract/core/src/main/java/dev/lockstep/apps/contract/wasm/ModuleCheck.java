@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Checks the limits of a module before the interpreter's parser sees it, because that allocates
- * whatever a count declares. A signature is written like {@code ii:l}, with {@link
- * ModuleInput#valueType}'s letters.
+ * Checks the limits of a module before Endive's parser sees it, because that allocates whatever a
+ * count declares. A signature is written like {@code ii:l}, with {@link ModuleInput#valueType}'s
+ * letters.
  */
 @NullMarked
 final class ModuleCheck {

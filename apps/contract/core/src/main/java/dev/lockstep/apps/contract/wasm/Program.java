@@ -1,23 +1,17 @@
 package dev.lockstep.apps.contract.wasm;
 
-import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
-import run.endive.runtime.ByteArrayMemory;
-import run.endive.runtime.HostFunction;
-import run.endive.runtime.ImportValues;
-import run.endive.runtime.Instance;
 import run.endive.wasm.Parser;
 import run.endive.wasm.WasmModule;
-import run.endive.wasm.types.AnnotatedInstruction;
 import run.endive.wasm.types.Export;
 import run.endive.wasm.types.ExternalType;
-import run.endive.wasm.types.FunctionImport;
 import run.endive.wasm.types.FunctionType;
 import run.endive.wasm.types.MemoryLimits;
 import run.endive.wasm.types.ValType;
@@ -36,36 +30,41 @@ public final class Program {
 
   private static final String REQUIRES = "requires_";
 
-  private final WasmModule module;
-  private final int[] blockDepths;
-  private final Set<String> exports;
-  private final MemoryLimits memory;
+  private final CompiledModule compiled;
+  private final Set<String> exports = new HashSet<>();
 
+  /** The types of the exported functions that are not imported. */
+  private final Map<String, FunctionType> entries = new HashMap<>();
+
+  private final MemoryLimits memory;
+  private final long parts;
   private final OptionalLong migrateVersion;
 
   private Program(WasmModule module, OptionalLong migrateVersion) {
     this.migrateVersion = migrateVersion;
-    this.module = module;
-    blockDepths =
-        Arrays.stream(module.codeSection().functionBodies())
-            .mapToInt(
-                body ->
-                    body.instructions().stream()
-                        .mapToInt(AnnotatedInstruction::depth)
-                        .max()
-                        .orElse(0))
-            .toArray();
-    exports =
-        IntStream.range(0, module.exportSection().exportCount())
-            .mapToObj(index -> module.exportSection().getExport(index).name())
-            .collect(Collectors.toSet());
+    compiled = new CompiledModule(module);
+    for (int i = 0; i < module.exportSection().exportCount(); i++) {
+      Export export = module.exportSection().getExport(i);
+      exports.add(export.name());
+      int own = export.index() - module.importSection().importCount();
+      if (export.exportType() == ExternalType.FUNCTION && own >= 0) {
+        entries.putIfAbsent(
+            export.name(), module.functionSection().getFunctionType(own, module.typeSection()));
+      }
+    }
+    parts =
+        (long) module.typeSection().typeCount()
+            + module.globalSection().globalCount()
+            + module.exportSection().exportCount()
+            + module.elementSection().elementCount()
+            + module.dataSection().dataSegmentCount();
     MemoryLimits declared = module.memorySection().orElseThrow().getMemory(0).limits();
     memory =
         new MemoryLimits(
             declared.initialPages(), Math.min(declared.maximumPages(), ModuleCheck.MAX_PAGES));
   }
 
-  /** Checks and parses a module, without running any of it. */
+  /** Checks and compiles a module, without running any of it. */
   public static Program of(byte[] code) throws InvalidModuleException {
     return of(code, Rules.FIRST);
   }
@@ -80,7 +79,7 @@ public final class Program {
     return of(code, rules, rules.locals());
   }
 
-  /** Parses a module that any version of the service has stored. */
+  /** Compiles a module that any version of the service has stored. */
   public static Program ofStored(byte[] code) throws InvalidModuleException {
     return of(code, Rules.THIRD, LocalsLimit.STORED);
   }
@@ -122,29 +121,18 @@ public final class Program {
 
   /** Whether it exports a function that takes so many regions and returns one. */
   public boolean hasEntry(String name, int regions) {
-    for (int i = 0; i < module.exportSection().exportCount(); i++) {
-      Export export = module.exportSection().getExport(i);
-      int own = export.index() - module.importSection().importCount();
-      if (export.name().equals(name) && export.exportType() == ExternalType.FUNCTION && own >= 0) {
-        FunctionType type = module.functionSection().getFunctionType(own, module.typeSection());
-        return type.params().equals(Collections.nCopies(regions, ValType.I32))
-            && type.returns().equals(List.of(ValType.I32));
-      }
-    }
-    return false;
+    FunctionType type = entries.get(name);
+    return type != null
+        && type.params().equals(Collections.nCopies(regions, ValType.I32))
+        && type.returns().equals(List.of(ValType.I32));
   }
 
   /** What its parts cost at each entry point from version 3 on. Their number is not bounded. */
   public long partsGas() {
-    return (long) Gas.MODULE_PART
-        * (module.typeSection().typeCount()
-            + module.globalSection().globalCount()
-            + module.exportSection().exportCount()
-            + module.elementSection().elementCount()
-            + module.dataSection().dataSegmentCount());
+    return Gas.MODULE_PART * parts;
   }
 
-  /** What it costs to load a module, whether or not a replica has it parsed. */
+  /** What it costs to load a module, whether or not a replica has it compiled. */
   public static long loadingGas(int codeBytes) {
     return codeBytes / Gas.BULK_BYTES;
   }
@@ -185,49 +173,18 @@ public final class Program {
       throw trap;
     } catch (RuntimeException e) {
       LargeStack.rethrowErrorIn(e);
-      // The interpreter's texts are not part of the rules.
-      throw new Trap("it executed an instruction that traps");
+      // Such as a division by zero. The JVM's texts are not part of the rules.
+      throw Trap.ofInstruction();
     }
   }
 
   private byte[] run(
       String entry, List<byte[]> arguments, Host host, Gas gas, int pages, Rules rules) {
     gas.charge((long) memory.initialPages() * Gas.PAGE);
-    Instance instance =
-        Instance.builder(module)
-            .withStart(false) // WASI's _start; a start section does run, and is metered
-            .withImportValues(imports(host))
-            .withMemoryLimits(
-                new MemoryLimits(memory.initialPages(), Math.min(memory.maximumPages(), pages)))
-            .withMemoryFactory(ByteArrayMemory::new)
-            .withMachineFactory(made -> new MeteredMachine(made, gas, rules, blockDepths))
-            .withUnsafeExecutionListener((next, stack) -> MeteredMachine.meter(gas, next, stack))
-            .build();
-    Regions regions = new Regions(instance, gas);
+    Memory own = new Memory(memory.initialPages(), Math.min(memory.maximumPages(), pages));
+    Machine machine = new Machine(compiled, own, host, gas, rules);
+    Regions regions = new Regions(machine, gas);
     long[] pointers = arguments.stream().mapToLong(regions::allocate).toArray();
-    return regions.read(instance.export(entry).apply(pointers)[0], MAX_RESULT_BYTES, "its result");
-  }
-
-  private ImportValues imports(Host host) {
-    ImportValues.Builder values = ImportValues.builder();
-    module.importSection().stream()
-        .map(FunctionImport.class::cast)
-        .collect(
-            Collectors.toMap(FunctionImport::name, FunctionImport::typeIndex, (one, same) -> one))
-        .forEach(
-            (name, type) ->
-                values.addFunction(function(host, name, module.typeSection().getType(type))));
-    return values.build();
-  }
-
-  private static HostFunction function(Host host, String name, FunctionType type) {
-    return new HostFunction(
-        Host.MODULE,
-        name,
-        type,
-        (instance, arguments) -> {
-          long result = host.call(name, instance, arguments);
-          return type.returns().isEmpty() ? new long[0] : new long[] {result};
-        });
+    return regions.read(machine.call(entry, pointers), MAX_RESULT_BYTES, "its result");
   }
 }

@@ -1,29 +1,27 @@
 package dev.lockstep.apps.contract.wasm;
 
 import org.jspecify.annotations.NullMarked;
-import run.endive.runtime.Instance;
-import run.endive.runtime.Memory;
 
 /**
  * Passes bytes to and from a contract. A region is three little-endian numbers of 32 bits in its
  * memory: offset, capacity and length. Each byte costs 1 gas.
  */
 @NullMarked
-record Regions(Instance instance, Gas gas) {
+record Regions(Machine machine, Gas gas) {
   private static final int BYTES = 12;
 
   private record Region(int address, int offset, int capacity, int length) {}
 
   private Region at(long pointer) {
-    Memory memory = instance.memory();
-    long size = (long) memory.pages() * Memory.PAGE_SIZE;
+    Memory memory = machine.memory();
+    long size = (long) memory.pages() * Memory.PAGE_BYTES;
     int address = (int) pointer;
     if (address <= 0 || address > size - BYTES) {
       throw new Trap("it passed a region outside its memory");
     }
     long offset = Integer.toUnsignedLong(memory.readInt(address));
-    long capacity = Integer.toUnsignedLong(memory.readInt(address + 4));
-    long length = Integer.toUnsignedLong(memory.readInt(address + 8));
+    long capacity = Integer.toUnsignedLong(memory.readInt(address + 4L));
+    long length = Integer.toUnsignedLong(memory.readInt(address + 8L));
     if (length > capacity || offset + capacity > size) {
       throw new Trap("it passed a region outside its memory");
     }
@@ -43,7 +41,7 @@ record Regions(Instance instance, Gas gas) {
     Region region = at(pointer);
     int length = Math.min(region.length, most);
     gas.charge(length);
-    return length == 0 ? new byte[0] : instance.memory().readBytes(region.offset, length);
+    return machine.memory().read(region.offset, length);
   }
 
   void write(long pointer, byte[] bytes) {
@@ -52,15 +50,13 @@ record Regions(Instance instance, Gas gas) {
       throw new Trap("it passed a region that is too small");
     }
     gas.charge(bytes.length);
-    if (bytes.length > 0) {
-      instance.memory().write(region.offset, bytes);
-    }
-    instance.memory().writeI32(region.address + 8, bytes.length);
+    machine.memory().write(region.offset, bytes);
+    machine.memory().writeInt(region.address + 8L, bytes.length);
   }
 
   /** Has the contract allocate a region, and fills it. */
   long allocate(byte[] bytes) {
-    long pointer = instance.export("allocate").apply(bytes.length)[0];
+    long pointer = machine.call("allocate", bytes.length);
     write(pointer, bytes);
     return pointer;
   }

@@ -16,6 +16,10 @@ public final class Trap extends RuntimeException {
     this.outOfGas = outOfGas;
   }
 
+  static Trap ofInstruction() {
+    return new Trap("it executed an instruction that traps");
+  }
+
   static Trap outOfGas() {
     return new Trap("it ran out of gas", true);
   }

@@ -21,16 +21,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
-import run.endive.runtime.ByteArrayMemory;
-import run.endive.runtime.HostFunction;
-import run.endive.runtime.ImportValues;
-import run.endive.runtime.Instance;
-import run.endive.wasm.Parser;
-import run.endive.wasm.WasmModule;
-import run.endive.wasm.types.FunctionImport;
-import run.endive.wasm.types.FunctionType;
 
-/** Measures what metering and replication cost, and how long the dearest calls take. */
+/** Measures what a call and its replication cost, and how long the dearest calls take. */
 final class ContractCost {
   private static final int ROUNDS = Integer.getInteger("rounds", 5);
   private static final int WARM_UP_ROUNDS = Integer.getInteger("warm-up", 5);
@@ -59,7 +51,7 @@ final class ContractCost {
       };
 
   public static void main(String[] args) throws Exception {
-    new ContractCost().meteringAndReplication();
+    new ContractCost().replication();
     new ContractCost().theDearestCalls();
   }
 
@@ -82,38 +74,8 @@ final class ContractCost {
     return calls * 1e9 / (System.nanoTime() - start);
   }
 
-  /** The same call without a listener, a limit on frames or another thread. */
-  private void bare(WasmModule module) {
-    Gas plenty = new Gas(Long.MAX_VALUE);
-    Host host = new Host(storage, Querier.NONE, plenty, Rules.FIRST);
-    ImportValues.Builder imports = ImportValues.builder();
-    for (FunctionImport each :
-        module.importSection().stream().map(FunctionImport.class::cast).toList()) {
-      FunctionType type = module.typeSection().getType(each.typeIndex());
-      imports.addFunction(
-          new HostFunction(
-              Host.MODULE,
-              each.name(),
-              type,
-              (instance, values) -> {
-                long result = host.call(each.name(), instance, values);
-                return type.returns().isEmpty() ? null : new long[] {result};
-              }));
-    }
-    Instance instance =
-        Instance.builder(module)
-            .withImportValues(imports.build())
-            .withMemoryFactory(ByteArrayMemory::new)
-            .build();
-    Regions regions = new Regions(instance, plenty);
-    instance
-        .export("execute")
-        .apply(arguments(TRANSFER).stream().mapToLong(regions::allocate).toArray());
-  }
-
-  private void meteringAndReplication() throws Exception {
+  private void replication() throws Exception {
     Program token = Program.of(module("token"));
-    WasmModule parsed = Parser.parse(module("token"));
     token.call("instantiate", arguments(SUPPLY), storage, new Gas(Gas.MAX));
     ExecutorService threads = Executors.newCachedThreadPool();
     try (LocalCluster<ContractService> cluster =
@@ -129,12 +91,11 @@ final class ContractCost {
           () ->
               perSecond(
                   () -> assertThat(client.execute(address, TRANSFER, Gas.MAX).isOk()).isTrue());
-      List<Double> cost = new ArrayList<>();
+      List<Double> micros = new ArrayList<>();
       List<Double> share = new ArrayList<>();
       List<Double> rate = new ArrayList<>();
       for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
-        double bare = perSecond(() -> bare(parsed));
-        double metered =
+        double alone =
             perSecond(() -> token.call("execute", arguments(TRANSFER), storage, new Gas(Gas.MAX)));
         double group = 0;
         for (Future<Double> each :
@@ -142,14 +103,14 @@ final class ContractCost {
           group += each.get();
         }
         if (round >= 0) {
-          cost.add(bare / metered);
-          share.add(group / metered);
+          micros.add(1e6 / alone);
+          share.add(group / alone);
           rate.add(group);
         }
       }
       System.out.printf(
-          "metering costs %s; the group does %s calls/s, %s of one interpreter%n",
-          Spread.of(cost), Spread.of(rate), Spread.of(share));
+          "a call takes %s microseconds; the group does %s calls/s, %s of one thread%n",
+          Spread.of(micros), Spread.of(rate), Spread.of(share));
     } finally {
       threads.shutdownNow();
     }

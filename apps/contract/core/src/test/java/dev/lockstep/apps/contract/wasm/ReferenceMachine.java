@@ -14,9 +14,12 @@ import run.endive.wasm.types.FunctionType;
 import run.endive.wasm.types.Instruction;
 import run.endive.wasm.types.OpCode;
 
-/** The interpreter, with gas and with limits that do not depend on the machine. */
+/**
+ * Endive's interpreter, which pays before each instruction. Stored logs were written with it, so it
+ * defines the results and the gas that {@link Machine} must give.
+ */
 @NullMarked
-final class MeteredMachine extends InterpreterMachine {
+final class ReferenceMachine extends InterpreterMachine {
   private static final int MAX_FRAMES = 256;
   private static final int MAX_STACK_VALUES = 1 << 16;
 
@@ -63,7 +66,7 @@ final class MeteredMachine extends InterpreterMachine {
   private int slots;
 
   /** The depths are those of the deepest block in each function that is not imported. */
-  MeteredMachine(Instance instance, Gas gas, Rules rules, int[] blockDepths) {
+  ReferenceMachine(Instance instance, Gas gas, Rules rules, int[] blockDepths) {
     super(instance);
     this.gas = gas;
     this.rules = rules;
