@@ -26,6 +26,9 @@ final class Activation {
   /** What decides whether an instruction runs, by its index. */
   final Map<Integer, Set<Source>> control = new HashMap<>();
 
+  /** What is in {@link #control} already for the instructions after a branch, by its index. */
+  final Map<Integer, Set<Source>> branches = new HashMap<>();
+
   /** What decides whether the method is called. */
   Set<Source> guard = Set.of();
 

@@ -277,8 +277,11 @@ final class MethodFlow extends Interpreter<Flow> {
       if (Turns.testsForTheEnd(step)) {
         sources = Turns.asCursor(step, Flow.NONE.after(sources)).sources();
       }
-      if (!sources.isEmpty()) {
-        analysis.control(step, step.code().branches().decidedBy(step.code().indexOf(at)), sources);
+      int index = step.code().indexOf(at);
+      Set<Source> known = activation.branches.getOrDefault(index, Set.of());
+      if (!known.containsAll(sources)) {
+        activation.branches.put(index, Flow.union(known, sources));
+        analysis.control(step, step.code().branches().decidedBy(index), sources);
       }
     }
   }

@@ -2,9 +2,13 @@ package dev.lockstep.replica.execution;
 
 import dev.lockstep.gate.Finding;
 import dev.lockstep.gate.ServiceGate;
+import dev.lockstep.protocol.view.Build;
 import dev.lockstep.replica.runtime.ReplicaSetup;
 import dev.lockstep.storage.Environment;
 import dev.lockstep.storage.TaskQueue;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -15,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies the {@link ServiceGate} at a start. Code that is new to the group is refused for a
  * finding that reaches data. Code that the group runs already must be able to restart, so it gets
- * warnings.
+ * warnings. Only those are taken from {@link StoredFindings}: a refusal never depends on a file.
  */
 @NullMarked
 public final class CodeFindings {
@@ -50,16 +54,37 @@ public final class CodeFindings {
   }
 
   /** Collects the warnings on a thread of its own, because a restart should not wait for them. */
-  public void begin(Environment environment) {
+  public void begin(Environment environment, Optional<Build> code) {
     if (!ServiceGate.isBuiltIn(given.innermost().getClass())) {
       TaskQueue thread = environment.queue("gate");
-      thread.execute(this::warn);
+      thread.execute(() -> warn(code));
       thread.end();
     }
   }
 
-  private void warn() {
-    List<String> all = ServiceGate.check(given.service()).stream().map(Finding::text).toList();
+  private List<String> analyze() {
+    return ServiceGate.check(given.service()).stream().map(Finding::text).toList();
+  }
+
+  private List<String> recallOrAnalyze(Path directory, Build code) {
+    try {
+      StoredFindings stored = new StoredFindings(directory, code.hash());
+      Optional<List<String>> recalled = stored.read();
+      if (recalled.isPresent()) {
+        return recalled.get();
+      }
+      stored.write(analyze());
+    } catch (IOException | UncheckedIOException e) {
+      LOG.info("replica {}: the next start checks the code again: {}", given.self(), e.toString());
+    }
+    return analyze(); // the gate remembers a class
+  }
+
+  private void warn(Optional<Build> code) {
+    List<String> all =
+        given.data().isPresent() && code.isPresent()
+            ? recallOrAnalyze(given.data().get(), code.get())
+            : analyze();
     all.forEach(text -> LOG.warn("replica {}: {}", given.self(), text));
     warnings =
         all.size() <= MOST_WARNINGS

@@ -51,6 +51,7 @@ public final class ServiceWatch {
   private final ServiceVersions versions;
   private final DivergenceWatch divergence;
   private final CodeFindings findings;
+  private final Optional<Build> build;
   private final @Nullable StoredState stored;
   private final @Nullable StoredValues values;
 
@@ -71,7 +72,8 @@ public final class ServiceWatch {
     this.stored = stored;
     values = ValueCheck.of(given.service());
     findings = new CodeFindings(given);
-    versions = new ServiceVersions(given.service(), ServiceCode.build(given.service()), onFatal);
+    build = ServiceCode.build(given.service());
+    versions = new ServiceVersions(given.service(), build, onFatal);
     divergence = new DivergenceWatch(given.self(), given.data(), given.service());
     check =
         log instanceof DiskLog disk
@@ -136,7 +138,7 @@ public final class ServiceWatch {
     if (refusal.isPresent()) {
       throw new IOException(refusal.get());
     }
-    findings.begin(environment);
+    findings.begin(environment, build);
 
     divergence.begin(core, found.checkpoint() == null ? 0 : found.checkpoint().instance(), loop);
   }

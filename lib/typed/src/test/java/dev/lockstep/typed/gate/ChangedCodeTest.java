@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -173,11 +174,49 @@ class ChangedCodeTest {
         deploy(FIRST.replace("tick() {}", "tick() { System.out.println(System.nanoTime()); }"));
     String message = "shop/Bank.java:8: System.nanoTime()";
     try (LocalCluster<TypedService> cluster = start(1000)) {
-      Await.until(
-          "a warning", () -> cluster.replica(0).status().conditions().toString().contains(message));
+      awaitWarning(cluster, message);
     }
     build(compile(FIRST));
     assertThatThrownBy(() -> build(classes)).hasMessageContaining(message);
+  }
+
+  @Test
+  void aRestartTakesItsWarningsFromAFileThatIsWholeAndAboutTheSameCode() throws Exception {
+    String timed = FIRST.replace("tick() {}", "tick() { System.out.println(System.nanoTime()); }");
+    deploy(timed);
+    try (LocalCluster<TypedService> cluster = start(1000)) {
+      call(cluster, "open \"Alice\"");
+      awaitWarning(cluster, "Bank.java:8");
+      Path file;
+      try (Stream<Path> all = Files.walk(folder.resolve("data"))) {
+        file = all.filter(each -> each.endsWith("gate-findings")).findFirst().orElseThrow();
+      }
+      String whole = Files.readString(file);
+
+      Files.setLastModifiedTime(file, FileTime.fromMillis(0));
+      restartWith(cluster, timed, "Bank.java:8");
+      assertThat(Files.getLastModifiedTime(file).toMillis()).as("not written again").isZero();
+
+      for (String damaged : List.of("", whole.substring(0, 65), whole.replace(":8:", ":7:"))) {
+        Files.writeString(file, damaged);
+        restartWith(cluster, timed, "Bank.java:8");
+        assertThat(file).hasContent(whole);
+      }
+      restartWith(cluster, "\n" + timed, "Bank.java:9");
+    }
+  }
+
+  private void restartWith(LocalCluster<?> cluster, String source, String warning)
+      throws Exception {
+    cluster.kill(0);
+    deploy(source);
+    cluster.restart(0);
+    awaitWarning(cluster, warning);
+  }
+
+  private static void awaitWarning(LocalCluster<?> cluster, String text) throws Exception {
+    Await.until(
+        "a warning", () -> cluster.replica(0).status().conditions().toString().contains(text));
   }
 
   private static void build(Path classes) throws Exception {
