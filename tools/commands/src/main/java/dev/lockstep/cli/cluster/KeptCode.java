@@ -5,6 +5,8 @@ import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.StoredValues;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.crypto.DurableMove;
+import dev.lockstep.replica.BuildInfo;
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,6 +26,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
+import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -40,6 +43,7 @@ final class KeptCode implements AutoCloseable {
 
   private final Path kept;
   private final Path next;
+  private boolean isUnchanged;
 
   private KeptCode(Path data) {
     kept = data.resolve(FILE);
@@ -69,7 +73,11 @@ final class KeptCode implements AutoCloseable {
     KeptCode code = new KeptCode(data);
     try {
       if (chosen.isOwn()) {
-        code.write(chosen.named());
+        String label = labelOf(chosen);
+        code.isUnchanged = code.isWholeCopyOf(label);
+        if (!code.isUnchanged) {
+          code.write(chosen.named(), label);
+        }
       }
     } catch (IOException | ClassNotFoundException | URISyntaxException e) {
       LOG.warn(
@@ -80,12 +88,37 @@ final class KeptCode implements AutoCloseable {
     return code;
   }
 
-  private void write(ServiceRecord named)
+  /** All that decides what the copy holds. */
+  private static String labelOf(ChosenService chosen) throws IOException {
+    return chosen.fingerprint() + " " + BuildInfo.description();
+  }
+
+  /** Reading large libraries takes a tenth of the time for compressing them again. */
+  private boolean isWholeCopyOf(String label) {
+    try (ZipFile jar = new ZipFile(kept.toFile());
+        ZipInputStream in =
+            new ZipInputStream(new BufferedInputStream(Files.newInputStream(kept)))) {
+      if (!label.equals(jar.getComment())) {
+        return false;
+      }
+      int intact = 0;
+      // Each step verifies the checksum of the entry before.
+      for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+        intact += jar.getEntry(entry.getName()) == null ? 0 : 1;
+      }
+      return intact == jar.size();
+    } catch (IOException | IllegalArgumentException missingOrDamaged) {
+      return false;
+    }
+  }
+
+  private void write(ServiceRecord named, String label)
       throws IOException, ClassNotFoundException, URISyntaxException {
     try (URLClassLoader loader = ServiceClassLoader.of(named.classpath())) {
       if (StoredValues.class.isAssignableFrom(Class.forName(named.service(), false, loader))) {
         try (ZipOutputStream out =
             new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(next)))) {
+          out.setComment(label);
           Set<String> written = new HashSet<>();
           for (Path place : placesOf(loader, named)) {
             copy(place, written, out);
@@ -97,6 +130,9 @@ final class KeptCode implements AutoCloseable {
 
   /** The code has started. Without a new copy, the old one must not stay. */
   void commit() {
+    if (isUnchanged) {
+      return;
+    }
     try {
       Files.deleteIfExists(kept);
       if (Files.exists(next)) {
