@@ -116,6 +116,15 @@ class LaunchScriptTest {
   }
 
   @Test
+  void onlyAShortCommandDoesWithoutTheSecondCompiler() throws Exception {
+    String[] options = {"-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=5"};
+    for (String command : List.of("kv", "status", "call")) {
+      assertThat(started(command, Map.of())).contains(options);
+    }
+    assertThat(started("gateway", Map.of())).doesNotContain(options);
+  }
+
+  @Test
   void onlyAReplicaWithoutADatabaseOutlivesAnOutOfMemoryError() throws Exception {
     String exit = "-XX:+ExitOnOutOfMemoryError";
     Files.createFile(Files.createDirectory(folder.resolve("two words")).resolve("replica.yaml"));

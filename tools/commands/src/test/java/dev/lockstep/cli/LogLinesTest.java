@@ -4,26 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Clients choose some of what is logged; they must not be able to write lines of their own. */
 class LogLinesTest {
   private static String line(String message, Throwable thrown) throws Exception {
     LoggerContext context = new LoggerContext();
-    JoranConfigurator configurator = new JoranConfigurator();
-    configurator.setContext(context);
-    configurator.doConfigure(Path.of("src", "main", "resources", "logback.xml").toFile());
+    new LogSetup().configure(context);
     ConsoleAppender<ILoggingEvent> appender =
         (ConsoleAppender<ILoggingEvent>) context.getLogger("ROOT").getAppender("stderr");
     LoggingEvent event =
         new LoggingEvent("x", context.getLogger("a.Test"), Level.WARN, message, thrown, null);
     return new String(appender.getEncoder().encode(event), StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void logbackFindsTheSetup() {
+    LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+    assertThat(context.getLogger("ROOT").getAppender("stderr")).isNotNull();
   }
 
   @Test

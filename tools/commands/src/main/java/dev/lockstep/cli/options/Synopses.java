@@ -2,6 +2,7 @@ package dev.lockstep.cli.options;
 
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine;
+import picocli.CommandLine.Help;
 
 /** The usage lines of commands that hold the folder for their subcommands. */
 @NullMarked
@@ -17,21 +18,23 @@ public final class Synopses {
     if (!before.isEmpty() && !service.getSubcommands().isEmpty()) {
       service.getCommandSpec().usageMessage().customSynopsis(before + "COMMAND DIR [OPTIONS]");
     }
-    service
-        .getSubcommands()
-        .values()
-        .forEach(
-            subcommand -> {
-              String own = subcommand.getCommandSpec().qualifiedName();
-              String synopsis = subcommand.getHelp().detailedSynopsis(0, null, true);
-              subcommand
-                  .getCommandSpec()
-                  .usageMessage()
-                  .customSynopsis(
-                      before
-                          + subcommand.getCommandName()
-                          + (before.isEmpty() ? "" : " DIR")
-                          + synopsis.substring(own.length()).stripTrailing());
-            });
+    for (CommandLine subcommand : service.getSubcommands().values()) {
+      // Only when a help is asked for, because it takes longer than parsing the arguments.
+      subcommand.setHelpFactory(
+          (spec, colors) -> {
+            if (spec.equals(subcommand.getCommandSpec())) {
+              spec.usageMessage().customSynopsis(synopsis(new Help(spec, colors), before));
+            }
+            return new Help(spec, colors);
+          });
+    }
+  }
+
+  private static String synopsis(Help help, String before) {
+    String own = help.commandSpec().qualifiedName();
+    return before
+        + help.commandSpec().name()
+        + (before.isEmpty() ? "" : " DIR")
+        + help.detailedSynopsis(0, null, true).substring(own.length()).stripTrailing();
   }
 }
