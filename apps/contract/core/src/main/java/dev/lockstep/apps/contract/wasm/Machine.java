@@ -126,7 +126,8 @@ final class Machine {
     return result;
   }
 
-  @SuppressWarnings("checkstyle:MethodLength") // one switch, so that a step takes one jump
+  // One switch, so that a step takes one jump. Numbers of 32 bits are meant to overflow.
+  @SuppressWarnings({"checkstyle:MethodLength", "IntLongMath"})
   private long run(Step[] steps, int base, int values) {
     long[] r = registers;
     int next = 0;
