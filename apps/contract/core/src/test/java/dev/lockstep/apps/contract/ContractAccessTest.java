@@ -1,5 +1,7 @@
 package dev.lockstep.apps.contract;
 
+import java.util.stream.Stream;
+import java.util.Optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +24,7 @@ class ContractAccessTest {
       byte[] module = DirectContracts.module("token");
       String hash = admin.store(module).name();
       String token = admin.instantiate(hash, "{\"supply\":1}", ContractClient.MAX_GAS).name();
-      AccessTable<Operation> table = new AccessTable<>(cluster, () -> admin.quota().usage());
+      AccessTable<Operation> table = new AccessTable<>(cluster, () -> usage(admin));
       for (Operation operation : Operation.values()) {
         ByteWriter command = Remote.command(Operation.FORMAT, operation);
         if (operation == Operation.STORE) {
@@ -48,5 +50,10 @@ class ContractAccessTest {
       assertThatThrownBy(() -> admin.setDeployers(Deployers.NONE.next(List.of()), new byte[0]))
           .hasMessageContaining("lockstep grant");
     }
+  }
+
+  /** A read that is slow gets ordered, and then tells nothing. */
+  private static Object usage(ContractClient client) {
+    return Stream.generate(client.quota()::usage).flatMap(Optional::stream).findFirst();
   }
 }
