@@ -3,7 +3,7 @@ package dev.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.GroupTest;
-import dev.lockstep.storage.StopCheckpoint;
+import dev.lockstep.storage.WorkCheckpoint;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +19,7 @@ class CostlyCommandsTest extends GroupTest {
     Shop.start(group, Shop.ANY_STEP + COSTLY);
     Shop.bid(group, 200);
     group.ok("down @g");
-    assertThat(StopCheckpoint.in(group.path("g/replica-0/data"))).isPositive();
+    assertThat(WorkCheckpoint.in(group.path("g/replica-0/data"))).isPositive();
     group.ok("up @g");
     assertThat(Shop.highest(group)).isEqualTo(200);
     group.ok("down @g");

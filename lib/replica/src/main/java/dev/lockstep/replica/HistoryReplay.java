@@ -22,7 +22,7 @@ import dev.lockstep.storage.EffectRecord;
 import dev.lockstep.storage.LogException;
 import dev.lockstep.storage.LogReader;
 import dev.lockstep.storage.StateCopy;
-import dev.lockstep.storage.StopCheckpoint;
+import dev.lockstep.storage.WorkCheckpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -254,13 +254,13 @@ public final class HistoryReplay {
     return folder;
   }
 
-  /** The checkpoint of a clean stop has no decisions after it, so an earlier state is better. */
+  /** A checkpoint for work may have no decisions after it, so an earlier state is better. */
   private StateCopy.Result copyWithHistory(Path to) throws IOException {
-    long atStop = StopCheckpoint.in(data);
+    long forWork = WorkCheckpoint.in(data);
     try {
-      return atStop == 0
+      return forWork == 0
           ? copy(data, to)
-          : copier(data).avoiding(atStop).backUpTo(to, settings.id());
+          : copier(data).avoiding(forWork).backUpTo(to, settings.id());
     } catch (StateCopy.Incomplete earlierStateIsGone) {
       return copy(data, to);
     }

@@ -39,8 +39,8 @@ import dev.lockstep.replica.runtime.ReplicaSetup;
 import dev.lockstep.replica.runtime.StopSwitch;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.Environment;
-import dev.lockstep.storage.StopCheckpoint;
 import dev.lockstep.storage.TaskQueue;
+import dev.lockstep.storage.WorkCheckpoint;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -136,7 +136,7 @@ public final class ReplicaAssembly {
     executor.start();
     serviceWatch.begin(environment.queue("watch"));
     if (serviceWatch.isNewCode() && log instanceof DiskLog disk) {
-      StopCheckpoint.drop(given.data().orElseThrow(), store, disk.firstDecision());
+      WorkCheckpoint.drop(given.data().orElseThrow(), store, disk.firstDecision());
     }
     StartState state =
         trusting(

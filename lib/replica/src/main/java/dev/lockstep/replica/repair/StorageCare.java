@@ -30,8 +30,8 @@ import dev.lockstep.storage.DamagedLog;
 import dev.lockstep.storage.DecisionSource;
 import dev.lockstep.storage.Environment;
 import dev.lockstep.storage.LastBackup;
-import dev.lockstep.storage.StopCheckpoint;
 import dev.lockstep.storage.TaskQueue;
+import dev.lockstep.storage.WorkCheckpoint;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -246,8 +246,9 @@ public final class StorageCare implements PeerRepairs.Connection {
     Vouching vouching = new Vouching(given, environment, core, links, () -> obstacle(status.ask()));
     BackupServer backups = new BackupServer(data, on.store, vouching, core, environment);
     WorkCheckpoints forWork =
-        new WorkCheckpoints(self, asking(status), nanosSinceSnapshot, environment::nanoTime);
-    beforeStop = () -> checkpointBeforeStop(forWork, asking(status), on.store);
+        new WorkCheckpoints(
+            self, asking(status, on.store), nanosSinceSnapshot, environment::nanoTime);
+    beforeStop = () -> checkpointBeforeStop(forWork);
     repeat(
         "renewal",
         LOOK_MILLIS,
@@ -258,8 +259,10 @@ public final class StorageCare implements PeerRepairs.Connection {
         });
   }
 
-  private WorkCheckpoints.Core asking(StatusReport status) {
+  private WorkCheckpoints.Core asking(StatusReport status, CheckpointStore store) {
     return new WorkCheckpoints.Core() {
+      private long askedAfter;
+
       @Override
       public boolean isTaking() throws IOException {
         return core.isTakingCheckpoint();
@@ -267,7 +270,18 @@ public final class StorageCare implements PeerRepairs.Connection {
 
       @Override
       public boolean ask() throws IOException {
-        return obstacle(status.ask()).isEmpty() && core.takeCheckpointSoon();
+        boolean hasAsked = obstacle(status.ask()).isEmpty() && core.takeCheckpointSoon();
+        askedAfter = core.ask(replica -> replica.lastDelivered());
+        return hasAsked;
+      }
+
+      @Override
+      public void onTaken() throws IOException {
+        List<Long> kept = store.instances();
+        // A later one has another cause, such as a switch after which older code is not needed.
+        if (!kept.isEmpty() && kept.get(0) <= askedAfter + 1) {
+          WorkCheckpoint.note(given.data().orElseThrow(), kept.get(0));
+        }
       }
     };
   }
@@ -279,21 +293,12 @@ public final class StorageCare implements PeerRepairs.Connection {
     beforeStop.run();
   }
 
-  private void checkpointBeforeStop(
-      WorkCheckpoints forWork, WorkCheckpoints.Core taker, CheckpointStore store)
-      throws IOException {
-    if (!forWork.paysAtStop() || !taker.ask()) {
-      return;
-    }
+  private void checkpointBeforeStop(WorkCheckpoints forWork) throws IOException {
+    forWork.onStopping();
     long from = environment.nanoTime();
-    while (taker.isTaking()) {
-      if (environment.nanoTime() - from > TimeUnit.SECONDS.toNanos(STOP_SECONDS)) {
-        return;
-      }
+    while (forWork.follow()
+        && environment.nanoTime() - from < TimeUnit.SECONDS.toNanos(STOP_SECONDS)) {
       environment.sleep(STOP_LOOK_MILLIS);
-    }
-    for (long newest : store.instances().stream().limit(1).toList()) {
-      StopCheckpoint.note(given.data().orElseThrow(), newest);
     }
   }
 

@@ -26,6 +26,9 @@ final class WorkCheckpoints {
 
     /** Asks for one, unless this replica should take none now. Returns whether it has asked. */
     boolean ask() throws IOException;
+
+    /** The one that it has asked for is done with. */
+    void onTaken() throws IOException;
   }
 
   private final long limit;
@@ -46,16 +49,28 @@ final class WorkCheckpoints {
 
   synchronized void look() throws IOException {
     if (isAwaited) {
-      isAwaited = core.isTaking();
-      lastDuration = clock.getAsLong() - askedAt;
+      follow();
     } else if (work.getAsLong() >= Math.max(limit, WORK_PER_CHECKPOINT * lastDuration)) {
       askedAt = clock.getAsLong();
       isAwaited = core.ask();
     }
   }
 
-  /** Whether one before a stop takes less time than it saves at the start. */
-  synchronized boolean paysAtStop() {
-    return work.getAsLong() >= Math.max(SECOND, lastDuration);
+  /** Asks for one if it takes less time than it saves at the next start. */
+  synchronized void onStopping() throws IOException {
+    if (!isAwaited && work.getAsLong() >= Math.max(SECOND, lastDuration)) {
+      askedAt = clock.getAsLong();
+      isAwaited = core.ask();
+    }
+  }
+
+  /** Returns whether one is still being taken. */
+  synchronized boolean follow() throws IOException {
+    if (isAwaited && !core.isTaking()) {
+      isAwaited = false;
+      lastDuration = clock.getAsLong() - askedAt;
+      core.onTaken();
+    }
+    return isAwaited;
   }
 }

@@ -14,6 +14,7 @@ class WorkCheckpointsTest implements WorkCheckpoints.Core {
   private long second;
   private long work;
   private long duration;
+  private int taken;
 
   @Override
   public boolean isTaking() {
@@ -24,6 +25,11 @@ class WorkCheckpointsTest implements WorkCheckpoints.Core {
   public boolean ask() {
     work = 0;
     return askedAt.add(second);
+  }
+
+  @Override
+  public void onTaken() {
+    taken++;
   }
 
   private WorkCheckpoints work(int replica, int seconds) throws IOException {
@@ -39,15 +45,16 @@ class WorkCheckpointsTest implements WorkCheckpoints.Core {
 
   @Test
   void replicasTakeThemAfterAtMostTenSecondsOfWorkAndInTurn() throws IOException {
-    assertThat(work(0, 30).paysAtStop()).isFalse();
-    assertThat(work(1, 50).paysAtStop()).isTrue();
-    assertThat(askedAt).containsExactly(10L, 20L, 30L, 39L, 48L);
+    work(0, 30).onStopping();
+    assertThat(taken).isEqualTo(2);
+    work(1, 50).onStopping();
+    assertThat(askedAt).containsExactly(10L, 20L, 30L, 39L, 48L, 50L);
   }
 
   @Test
   void slowCheckpointsComeLessOften() throws IOException {
     duration = 20;
-    assertThat(work(0, 115).paysAtStop()).isTrue();
+    work(0, 165);
     assertThat(askedAt).containsExactly(10L, 90L);
   }
 }

@@ -8,14 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Remembers which checkpoint a replica took because it was stopped. Changed code does not start
- * from that one, since it would leave no history on which to compare the code's effects.
+ * Remembers the last checkpoint that a replica took only to shorten its next start. Changed code
+ * does not start from that one, which may leave no history on which to compare the code's effects.
  */
 @NullMarked
-public final class StopCheckpoint {
-  private static final String FILE = "stop-checkpoint";
+public final class WorkCheckpoint {
+  private static final String FILE = "work-checkpoint";
 
-  private StopCheckpoint() {}
+  private WorkCheckpoint() {}
 
   /** Notes its instance. If the note is lost, the checkpoint counts as any other. */
   public static void note(Path data, long instance) throws IOException {
