@@ -88,6 +88,7 @@
     <module>apps/sql/messages</module>
     <module>apps/sql/client</module>
     <module>apps/sql/server</module>
+    <module>apps/sql/reader</module>
     <module>apps/sql/testkit</module>
     <module>apps/sql/driver</module>
     <module>apps/sql/wire</module>
@@ -448,6 +449,11 @@
       <dependency>
         <groupId>dev.lockstep</groupId>
         <artifactId>lockstep-sql-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-sql-reader</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -198,8 +198,8 @@
                     <Multi-Release>true</Multi-Release>
                     <!-- For the crypto provider; without, newer Java versions warn. -->
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-                    <Launcher-Agent-Class>dev.lockstep.sql.server.engine.H2Agent</Launcher-Agent-Class>
-                    <Premain-Class>dev.lockstep.sql.server.engine.H2Agent</Premain-Class>
+                    <Launcher-Agent-Class>dev.lockstep.sql.reader.release6.server.engine.H2Agent</Launcher-Agent-Class>
+                    <Premain-Class>dev.lockstep.sql.reader.release6.server.engine.H2Agent</Premain-Class>
                   </manifestEntries>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>

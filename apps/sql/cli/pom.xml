@@ -37,8 +37,8 @@
       <artifactId>lockstep-sql-bench</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-sql-reader</artifactId>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>

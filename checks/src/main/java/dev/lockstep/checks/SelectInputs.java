@@ -22,6 +22,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class SelectInputs {
   private static final String EXEMPT_COMMIT = "1e4b0723";
+
+  /** A copy of released code, which executes stored logs and must not change. */
+  private static final String RELEASED_CODE = "main/java/dev/lockstep/sql/reader/release6/";
+
   private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
   private static final Pattern PROFILES = Pattern.compile("(?s)<profiles>.*</profiles>");
 
@@ -40,7 +44,7 @@ public final class SelectInputs {
       for (Path file : sources(module)) {
         String entry = slashed(module.resolve("src").relativize(file));
         missing.remove(entry);
-        if (!exempt.contains(entry)) {
+        if (!exempt.contains(entry) && !entry.startsWith(RELEASED_CODE)) {
           newSources.add(slashed(root.relativize(file)));
           // The dependencies of modules that only a profile builds are not on the class path.
           if (entry.startsWith("main/") && built.contains(module)) {

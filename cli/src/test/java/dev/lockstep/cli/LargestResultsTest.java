@@ -30,7 +30,6 @@ import dev.lockstep.fabric.sample.SampleNetwork;
 import dev.lockstep.services.echo.EchoService;
 import dev.lockstep.services.kv.KeyValueStore;
 import dev.lockstep.services.map.BftMapList;
-import dev.lockstep.sql.server.engine.H2Agent;
 import dev.lockstep.testsupport.Await;
 import io.grpc.CallOptions;
 import io.grpc.Grpc;
@@ -54,8 +53,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.hyperledger.fabric.protos.common.Status;
@@ -156,12 +153,8 @@ class LargestResultsTest extends GroupTest {
   @Test
   void aDatabaseOutlivesThem() throws Exception {
     group.ok("sql init @g --faults 0 --base-port " + group.basePort());
-    Manifest manifest = new Manifest();
-    manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
-    manifest.getMainAttributes().putValue("Premain-Class", H2Agent.class.getName());
-    new JarOutputStream(Files.newOutputStream(group.path("agent.jar")), manifest).close();
-    try (ServingCommand replica =
-        start("sql replica @g/replica-0", 2 * HEAP_MIB, "-javaagent:" + group.path("agent.jar"))) {
+
+    try (ServingCommand replica = start("sql replica @g/replica-0", 2 * HEAP_MIB)) {
       Await.until("it serves", () -> group.run("status @g").code() == 0);
       List<String> outcomes = atOnce(4 * CLIENTS, i -> longestQuery());
       assertThat(replica.output()).doesNotContain("OutOfMemoryError");
@@ -176,7 +169,7 @@ class LargestResultsTest extends GroupTest {
         ResultSet rows =
             connection
                 .createStatement()
-                .executeQuery("select repeat('x', 100000) || x from system_range(1, 300)")) {
+                .executeQuery("select repeat('x', 100000) || x from generate_series(1, 300) x")) {
       int count = 0;
       while (rows.next()) {
         count++;

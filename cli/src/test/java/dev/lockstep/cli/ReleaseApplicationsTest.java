@@ -1,6 +1,7 @@
 package dev.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -17,6 +18,7 @@ import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.frontend.Frontend;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.services.kv.KeyValueStore;
+import dev.lockstep.sql.server.engine.PostgresServer;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.testsupport.Await;
@@ -372,6 +374,7 @@ class ReleaseApplicationsTest extends GroupTest {
   }
 
   private void sql() throws Exception {
+    assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
     if (isSince05) {
       try (CheckpointReader newest =
           CheckpointStore.readNewest(
@@ -384,8 +387,9 @@ class ReleaseApplicationsTest extends GroupTest {
     }
     List<String> restores = expectedRestores("sql", 0, 1, 2, 3);
     for (int id = 0; id < 4; id++) {
-      running.add(ReleaseFolders.startSqlReplica(group, id));
+      running.add(ReleaseFolders.startSqlReplica(group.path("sql/replica-" + id)));
     }
+    ReleaseFolders.migrate(group.path("sql"));
     awaitInLog(restores);
     Commands.Output shown =
         Commands.run(

@@ -1,11 +1,13 @@
 package dev.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.fabric.folder.FabricFolder;
+import dev.lockstep.sql.server.engine.PostgresServer;
 import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -127,10 +129,12 @@ class ReleaseFixturesTest {
 
   @Test
   void aDatabaseContinues() throws Exception {
+    assumeTrue(PostgresServer.isInstalled());
     ReleaseFolders.unpack(group, "1e4b0723", "sql");
     for (int id = 0; id < 4; id++) {
-      running.add(ReleaseFolders.startSqlReplica(group, id));
+      running.add(ReleaseFolders.startSqlReplica(group.path("sql/replica-" + id)));
     }
+    ReleaseFolders.migrate(group.path("sql"));
     Commands.Output shown =
         Commands.run(
             "sql",

@@ -1,22 +1,29 @@
 package dev.lockstep.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.crypto.ClientAuthority;
 import dev.lockstep.crypto.ClientCertificate;
+import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlClusterFile;
+import dev.lockstep.sql.reader.Release6Reader;
 import dev.lockstep.sql.server.SqlReplica;
-import dev.lockstep.sql.server.engine.H2Engine;
+import dev.lockstep.sql.server.engine.PostgresEngine;
+import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -144,16 +151,26 @@ final class ReleaseFolders {
     }
   }
 
-  /** Starts a replica of the unpacked fixture {@code sql} in this JVM. */
-  static SqlReplica startSqlReplica(TestGroup group, int id) throws Exception {
-    ReplicaDirectory replica = ReplicaDirectory.open(group.path("sql/replica-" + id));
-    SqlClusterFile sql = SqlClusterFile.read(group.path("sql/sql.yaml"), replica.cluster());
-    return SqlReplica.builder(
-            replica.cluster(),
-            replica.settings(),
-            replica.credentials(),
-            H2Engine.inFile(replica.path().resolve("database/lockstep")))
-        .sessionPort(sql.port(id))
+  /** Starts a replica of an unpacked database in this JVM, as {@code sql replica} would. */
+  static SqlReplica startSqlReplica(Path folder) throws Exception {
+    ReplicaDirectory replica = ReplicaDirectory.open(folder);
+    Path file = folder.resolveSibling("sql.yaml");
+    SqlClusterFile sql = SqlClusterFile.read(file, replica.cluster());
+    boolean wasH2 = Files.readString(file).contains("h2");
+    String locale =
+        replica.cluster().parameters().getOrDefault("lockstep.sql-locale", wasH2 ? "C.UTF-8" : "C");
+    PostgresEngine engine = PostgresServer.start(folder.resolve("database"), 0, locale).engine();
+    return SqlReplica.builder(replica, engine)
+        .migrating(wasH2 ? Release6Reader.ofH2() : Release6Reader.of(engine))
+        .sessionPort(sql.port(replica.settings().id()))
         .start();
+  }
+
+  /** Migrates the database of a group whose replicas run. */
+  static void migrate(Path group) throws SQLException {
+    try (SqlClient client = SqlClient.open(group)) {
+      assertThat(client.awaitsMigration()).isTrue();
+      client.migrate(Map.of());
+    }
   }
 }

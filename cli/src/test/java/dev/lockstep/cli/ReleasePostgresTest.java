@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.config.ClusterDirectory;
-import dev.lockstep.config.ReplicaDirectory;
-import dev.lockstep.sql.client.SqlClusterFile;
 import dev.lockstep.sql.server.SqlReplica;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import dev.lockstep.storage.CheckpointReader;
@@ -40,7 +38,6 @@ class ReleasePostgresTest extends GroupTest {
   private static final String NAME = "sql-postgres";
 
   private final List<SqlReplica> replicas = new ArrayList<>();
-  private final List<PostgresServer> servers = new ArrayList<>();
 
   @BeforeEach
   void requirePostgres() {
@@ -50,7 +47,6 @@ class ReleasePostgresTest extends GroupTest {
   @AfterEach
   void stop() {
     replicas.forEach(SqlReplica::close);
-    servers.forEach(PostgresServer::close);
   }
 
   @Test
@@ -96,11 +92,12 @@ class ReleasePostgresTest extends GroupTest {
 
   private void startAndCheck() throws Exception {
     for (Path folder : ClusterDirectory.open(group.path("g")).replicas()) {
-      start(ReplicaDirectory.open(folder));
+      replicas.add(ReleaseFolders.startSqlReplica(folder));
     }
     for (SqlReplica each : replicas) {
       Await.until("the replica is healthy", () -> each.replica().status().isHealthy());
     }
+    ReleaseFolders.migrate(group.path("g"));
     List<String> stored = Files.readAllLines(group.path("rows"));
     assertThat(stored).hasSizeGreaterThanOrEqualTo(6);
     try (Connection connection = DriverManager.getConnection("jdbc:lockstep:" + group.path("g"));
@@ -133,17 +130,6 @@ class ReleasePostgresTest extends GroupTest {
           .as("the rows with the greatest %s", column)
           .containsExactly("title=new");
     }
-  }
-
-  private void start(ReplicaDirectory replica) throws Exception {
-    String locale = replica.cluster().parameters().getOrDefault("lockstep.sql-locale", "C");
-    PostgresServer server = PostgresServer.start(replica.path().resolve("database"), 0, locale);
-    servers.add(server);
-    SqlClusterFile sql = SqlClusterFile.read(group.path("g/sql.yaml"), replica.cluster());
-    replicas.add(
-        SqlReplica.builder(replica, server.engine())
-            .sessionPort(sql.port(replica.settings().id()))
-            .start());
   }
 
   private static List<String> cells(Statement statement, String query) throws SQLException {

@@ -82,17 +82,17 @@ class UpgradeCommandTest extends GroupTest {
 
   @Test
   @Tag("slow")
-  void aDatabaseKeepsItsRulesUntilThatIsConfirmed() {
+  void aDatabaseIsNotMigratedUntilThatIsConfirmed() throws Exception {
     BackgroundProcesses.launcher = new JvmLauncher(Main.class);
-    group.ok("sql init @g --base-port " + group.basePort());
-    group.ok("up @g");
+    ReleaseFolders.unpack(group, "6af78204", "sql");
+    group.ok("up @sql");
     for (int i = 0; i < 2; i++) {
-      Commands.Output unconfirmed = group.run("upgrade @g");
-      assertThat(unconfirmed.out()).contains("newest SQL rules");
+      Commands.Output unconfirmed = group.run("upgrade @sql");
+      assertThat(unconfirmed.out()).contains("migrate the database");
       assertThat(unconfirmed.code()).isOne();
     }
-    assertThat(group.ok("upgrade @g --yes")).contains("of the SQL rules", "complete");
-    assertThat(group.ok("upgrade @g")).doesNotContain("remains");
+    assertThat(group.ok("upgrade @sql --yes")).contains("is migrated", "complete");
+    assertThat(group.ok("upgrade @sql")).doesNotContain("remains");
   }
 
   @Test

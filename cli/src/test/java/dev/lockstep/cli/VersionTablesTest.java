@@ -38,12 +38,12 @@ class VersionTablesTest {
           ".*/(GroupRule|ExecutionRule|EtcdRule|SecretRule|RulesVersion|Extensions|ViewChange|ReservedParameters)\\.java");
 
   /**
-   * SQL has its rules in {@code Ability}. The examples show how a user's service compares its own
-   * version.
+   * SQL's reader has the versions of earlier releases. The examples show how a user's service
+   * compares its own version.
    */
   private static final Pattern SOURCE =
       Pattern.compile(
-          "\\.\\./(?!apps/sql/|examples/|testing/simulator/).*/src/main/java/.*\\.java");
+          "\\.\\./(?!apps/sql/reader/|examples/|testing/simulator/).*/src/main/java/.*\\.java");
 
   @Test
   void nothingElseComparesAVersion() throws IOException {

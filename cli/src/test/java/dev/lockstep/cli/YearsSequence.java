@@ -104,7 +104,8 @@ final class YearsSequence implements AutoCloseable {
     actions.put("kill -9", this::kill);
     actions.put("switch the rules", this::switchRules);
     List<String> done = new ArrayList<>(List.of(workload + " on " + owners.members.size()));
-    if (random.nextInt(5) == 0 && Jvms.hasOlderRelease()) {
+    // A database of release 0.6 cannot be rolled.
+    if (random.nextInt(5) == 0 && Jvms.hasOlderRelease() && workload != Workload.SQL) {
       done.add("upgrade");
       foundInOlderRelease();
     } else {

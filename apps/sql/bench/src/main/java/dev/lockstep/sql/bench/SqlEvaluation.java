@@ -27,15 +27,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Runs TPC-C on a plain database and on both variants of a replicated one, and writes the tables
- * and plots.
+ * Runs TPC-C on a plain database and on a replicated one, and writes the tables and plots.
  *
  * @param like the options of each run, except for its seed and its processes
  */
 @NullMarked
 public record SqlEvaluation(
     Path directory,
-    String engine,
     Options like,
     int rounds,
     int basePort,
@@ -68,7 +66,7 @@ public record SqlEvaluation(
   public boolean run() throws Exception {
     Files.createDirectories(directory);
     Path cluster = directory.resolve("replicated");
-    subcommands.run("init", cluster.toString(), "--engine=" + engine, "--base-port=" + basePort);
+    subcommands.run("init", cluster.toString(), "--base-port=" + basePort);
     Cleanup down = new Cleanup(() -> subcommands.run("down", cluster.toString()));
     try (down;
         Plain plain = plain()) {
@@ -78,12 +76,11 @@ public record SqlEvaluation(
       List<Side> sides =
           List.of(
               new Side("plain", plain.url, plain.processes),
-              new Side("standard", url + "?variant=standard", processes),
-              new Side("optimised", url, processes));
-      // Both variants work on the same tables.
+              new Side("replicated", url, processes));
+
       Loader.load(sides.get(0).database, like.scale(), line -> progress.accept("plain: " + line));
       Loader.load(
-          sides.get(2).database, like.scale(), line -> progress.accept("replicated: " + line));
+          sides.get(1).database, like.scale(), line -> progress.accept("replicated: " + line));
       measure(sides);
       return write(sides);
     } catch (SQLException e) {
@@ -199,9 +196,6 @@ public record SqlEvaluation(
 
   private Plain plain() throws Exception {
     Path folder = directory.toAbsolutePath().resolve("plain");
-    if (engine.equals("h2")) {
-      return new Plain("jdbc:h2:file:" + folder.resolve("tpcc"), List.of(), () -> {});
-    }
     PostgresServer server = PostgresServer.start(folder, 0);
     // One that stands alone has nothing but its files.
     try (Connection connection = Database.of(server.address()).connect();

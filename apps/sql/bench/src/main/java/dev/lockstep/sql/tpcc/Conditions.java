@@ -105,7 +105,7 @@ public final class Conditions {
 
   /**
    * Counts the customers whose amounts differ from what was delivered to them. It is a union,
-   * because H2 would compute a joined sum again for each customer.
+   * because an engine may compute a joined sum again for each customer.
    */
   private static String unbalancedCustomers(String ownAmount, String furtherAmounts) {
     return """

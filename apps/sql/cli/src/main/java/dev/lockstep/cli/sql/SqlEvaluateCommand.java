@@ -9,9 +9,9 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -23,8 +23,7 @@ import picocli.CommandLine.Spec;
     name = "evaluate",
     description = {
       "Compare a plain database with a replicated one on this machine, and plot the results.",
-      "Both are created in DIR and run the TPC-C transactions interleaved, the"
-          + " replicated one in both variants of its protocol. Writes results.md, the"
+      "Both are created in DIR and run the TPC-C transactions interleaved. Writes results.md, the"
           + " median run of each as JSON, throughput.svg and latency.svg."
     },
     sortOptions = false,
@@ -38,8 +37,7 @@ final class SqlEvaluateCommand implements Callable<Integer> {
       description = "The folder for the databases and results; it must not exist.")
   private Path directory;
 
-  @Option(names = "--engine", paramLabel = "h2|postgres", description = "The database engine.")
-  private SqlInitCommand.Engine engine = SqlInitCommand.Engine.H2;
+  @Mixin private EngineOption engine;
 
   @Option(names = "--warehouses", paramLabel = "N", description = "Number of warehouses.")
   private int warehouses = 4;
@@ -97,15 +95,7 @@ final class SqlEvaluateCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
-    return new SqlEvaluation(
-                directory,
-                engine.name().toLowerCase(Locale.ROOT),
-                like,
-                rounds,
-                basePort,
-                this::sql,
-                this::say)
-            .run()
+    return new SqlEvaluation(directory, like, rounds, basePort, this::sql, this::say).run()
         ? 0
         : FAILED;
   }

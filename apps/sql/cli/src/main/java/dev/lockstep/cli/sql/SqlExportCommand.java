@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
     name = "export",
     description = {
       "Write a snapshot of the database as a script.",
-      "psql, H2's RUNSCRIPT and 'sql import' load it. Applications can go on writing meanwhile."
+      "psql and 'sql import' load it. Applications can go on writing meanwhile."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)

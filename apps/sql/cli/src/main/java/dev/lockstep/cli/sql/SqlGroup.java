@@ -43,8 +43,8 @@ final class SqlGroup implements GroupExtension, NodeProcesses {
   }
 
   @Override
-  public List<ApplicationUpgrade> upgrades(ClusterDirectory directory) throws IOException {
-    return new SqlUpgrade(directory).remaining();
+  public List<ApplicationUpgrade> upgrades(ClusterDirectory directory) {
+    return SqlMigration.remaining(directory);
   }
 
   @Override

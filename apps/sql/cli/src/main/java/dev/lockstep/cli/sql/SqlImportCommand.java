@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "import",
     description = {
-      "Load a script: the plain output of pg_dump, of H2's SCRIPT, or of 'sql export'.",
+      "Load a script: the plain output of pg_dump, or of 'sql export'.",
       "Rows are stored in batches, each a transaction of its own. The import stops at the first"
           + " error and names its line. What came before that line stays stored."
     },

@@ -12,11 +12,11 @@ import dev.lockstep.protocol.view.Weights;
 import dev.lockstep.sql.client.SqlClusterFile;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.server.DatabaseFile;
+import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -32,8 +32,7 @@ import picocli.CommandLine.Spec;
     name = "init",
     description = {
       "Make a new replicated database: keys, certificates and configuration, in a new folder.",
-      "Each replica has a database of its own: H2, which needs no installation,"
-          + " or PostgreSQL, which the replica runs from a local installation or"
+      "Each replica has a PostgreSQL of its own, which it runs from a local installation or"
           + " reaches at an address. A database that is given must be empty, and then"
           + " belongs to its replica."
     },
@@ -52,18 +51,15 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
   /** The parameter with the locale. Groups without it have C. */
   static final String LOCALE = "lockstep.sql-locale";
 
-  /** Databases that can be chosen. */
-  enum Engine {
-    H2,
-    POSTGRES
-  }
+  /**
+   * The parameter with the version of the SQL rules at the founding. Groups without it need a
+   * migration.
+   */
+  static final String RULES = "lockstep.sql-rules";
 
-  @Option(
-      names = "--engine",
-      paramLabel = "h2|postgres",
-      defaultValue = "h2",
-      description = "The database engine (default: ${DEFAULT-VALUE}).")
-  private Engine engine;
+  static final String ENGINE = "postgres";
+
+  @Mixin private EngineOption engine;
 
   @Option(
       names = "--database",
@@ -129,15 +125,12 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
           "--host-list names %d machines, but %d replicas are needed to tolerate %d"
               .formatted(hosts, count, faults));
     }
-    if (!databases.isEmpty() && (databases.size() != count || engine != Engine.POSTGRES)) {
-      throw bad(
-          "--database is given once for each of the "
-              + count
-              + " replicas, with --engine postgres");
+    if (!databases.isEmpty() && (databases.size() != count)) {
+      throw bad("--database is given once for each of the " + count + " replicas");
     }
-    boolean makesServers = engine == Engine.POSTGRES && databases.isEmpty();
-    if (locale != null && !(engine == Engine.POSTGRES && locale.matches("C|\\w+\\.(UTF-8|utf8)"))) {
-      throw bad("--locale is C or a name like en_US.UTF-8, and needs --engine postgres");
+    boolean makesServers = databases.isEmpty();
+    if (locale != null && !(locale.matches("C|\\w+\\.(UTF-8|utf8)"))) {
+      throw bad("--locale is C or a name like en_US.UTF-8");
     }
     String chosen = locale != null ? locale : makesServers ? "C.UTF-8" : "C";
     Limits limits = limits();
@@ -149,6 +142,7 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
               if (!chosen.equals("C")) {
                 builder.parameter(LOCALE, chosen);
               }
+              builder.parameter(RULES, "6");
               weigh(builder.faults(faults).limits(limits));
             });
     SqlClusterFile sql = file(made.cluster());
@@ -157,6 +151,9 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
     }
     sql.write(made.path().resolve(SqlClusterFile.NAME));
     print(made, sql);
+    if (makesServers && !PostgresServer.isInstalled()) {
+      spec.commandLine().getErr().println(PostgresServer.NOT_INSTALLED);
+    }
     return 0;
   }
 
@@ -197,7 +194,7 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
 
   private SqlClusterFile file(ClusterConfig cluster) {
     return new SqlClusterFile(
-        engine.name().toLowerCase(Locale.ROOT),
+        ENGINE,
         cluster.members().stream()
             .map(
                 member ->
@@ -220,11 +217,9 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
       return;
     }
     out.printf(
-        "A database on %d %s with %s, of which %d may crash, lie or be taken over.%n",
-        count,
-        count == 1 ? "replica" : "replicas",
-        engine == Engine.H2 ? "H2" : "PostgreSQL",
-        faults);
+        "A database on %d %s with PostgreSQL, of which %d may crash, lie or be taken over.%n",
+        count, count == 1 ? "replica" : "replicas", faults);
+
     out.printf("  lockstep sql up %s       starts the replicas%n", made.path());
     out.printf("  lockstep sql shell %s    a prompt%n", made.path());
     out.printf(

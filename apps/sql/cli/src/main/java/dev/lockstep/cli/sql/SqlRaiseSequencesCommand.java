@@ -65,9 +65,7 @@ public final class SqlRaiseSequencesCommand implements Callable<Integer> {
   private List<String> raising(Statement statement) throws SQLException {
     List<String> statements = new ArrayList<>();
     try (ResultSet parts = statement.executeQuery(ExportRequest.raise(count))) {
-      if (parts.getMetaData().getColumnCount() != 2) {
-        throw new SQLException("this needs all replicas upgraded and running", "0A000");
-      }
+
       while (parts.next()) {
         statements.add(parts.getString(2));
       }

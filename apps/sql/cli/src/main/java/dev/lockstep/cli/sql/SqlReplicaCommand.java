@@ -5,12 +5,12 @@ import ch.qos.logback.classic.Logger;
 import dev.lockstep.cli.Shutdown;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.sql.client.SqlClusterFile;
+import dev.lockstep.sql.reader.Release6Reader;
 import dev.lockstep.sql.server.DatabaseFile;
 import dev.lockstep.sql.server.SkippedCommands;
 import dev.lockstep.sql.server.SqlReplica;
 import dev.lockstep.sql.server.Supervisor;
-import dev.lockstep.sql.server.engine.Engine;
-import dev.lockstep.sql.server.engine.H2Engine;
+import dev.lockstep.sql.server.engine.PostgresEngine;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -65,18 +65,33 @@ public final class SqlReplicaCommand implements Callable<Integer> {
       ((Logger) LoggerFactory.getLogger("dev.lockstep")).setLevel(Level.INFO);
     }
     Optional<DatabaseFile> given = DatabaseFile.readIfThere(directory);
-    String locale = opened.cluster().parameters().getOrDefault(SqlInitCommand.LOCALE, "C");
+    // H2 knew the case of all letters.
+    boolean wasH2 = !sql.engine().equals(SqlInitCommand.ENGINE);
+    String locale =
+        opened.cluster().parameters().getOrDefault(SqlInitCommand.LOCALE, wasH2 ? "C.UTF-8" : "C");
+    boolean isEarlier = SqlMigration.isEarlier(opened.cluster());
+    if (isEarlier) {
+      SqlMigration.keepAside(opened);
+    }
     Set<String> skipped =
         SkippedCommands.readFor(
             directory, opened.settings().data().orElseThrow().resolve("service"));
     Supervisor supervisor =
         new Supervisor(
             opened.settings().data().orElseThrow(), // what was read from files has one
-            () ->
-                SqlReplica.builder(
-                        ReplicaDirectory.open(directory), engine(sql.engine(), given, locale))
-                    .skip(skipped)
-                    .sessionPort(sql.port(opened.cluster().member(opened.settings().id()))));
+            () -> {
+              PostgresEngine engine =
+                  given.isPresent()
+                      ? given.get().engine()
+                      : PostgresServer.start(directory.resolve("database"), 0, locale).engine();
+              SqlReplica.Builder replica =
+                  SqlReplica.builder(ReplicaDirectory.open(directory), engine)
+                      .skip(skipped)
+                      .sessionPort(sql.port(opened.cluster().member(opened.settings().id())));
+              return isEarlier
+                  ? replica.migrating(wasH2 ? Release6Reader.ofH2() : Release6Reader.of(engine))
+                  : replica;
+            });
     Thread closing = new Thread(supervisor::close, "lockstep-shutdown");
     Runtime.getRuntime().addShutdownHook(closing);
     String reason = supervisor.run();
@@ -98,15 +113,5 @@ public final class SqlReplicaCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     err.println("lockstep: " + sentence);
     err.flush();
-  }
-
-  private Engine engine(String engine, Optional<DatabaseFile> given, String locale)
-      throws IOException {
-    if (engine.equals("h2")) {
-      return H2Engine.inFile(directory.resolve("database").resolve("lockstep"));
-    }
-    return given.isPresent()
-        ? given.get().engine()
-        : PostgresServer.start(directory.resolve("database"), 0, locale).engine();
   }
 }

@@ -35,7 +35,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "serve",
     description = {
-      "Serve a PostgreSQL-backed group to psql and other PostgreSQL clients.",
+      "Serve a group to psql and other PostgreSQL clients.",
       "It listens on 127.0.0.1 only, because it acts with the client's key."
     },
     sortOptions = false,
@@ -85,7 +85,7 @@ final class SqlServeCommand implements Callable<Integer> {
       paramLabel = "read-committed|repeatable-read",
       converter = IsolationName.class,
       description =
-          "The level of transactions that name none (default: read-committed, but repeatable-read for a database made before version 4 of the SQL rules).")
+          "The level of transactions that name none (default: read-committed, but repeatable-read for a database made before release 0.5).")
   private WireServer.@Nullable Isolation isolation;
 
   static final class IsolationName implements ITypeConverter<WireServer.Isolation> {

@@ -34,8 +34,7 @@ final class SqlShell {
         help, exit      (or Ctrl-D)
       """;
 
-  /** Base tables as H2 and PostgreSQL call them, and views. */
-  private static final String[] TABLE_TYPES = {"BASE TABLE", "TABLE", "VIEW"};
+  private static final String[] TABLE_TYPES = {"TABLE", "VIEW"};
 
   /** Schemas whose tables are not the user's. */
   private static final Set<String> ENGINES_OWN = Set.of("INFORMATION_SCHEMA", "PG_CATALOG");
@@ -148,8 +147,7 @@ final class SqlShell {
             report.error(line, line, "Say of which table: columns TABLE");
             return;
           }
-          String name =
-              meta.storesUpperCaseIdentifiers() ? parts[1].toUpperCase(Locale.ROOT) : parts[1];
+          String name = parts[1];
           try (ResultSet rows = meta.getColumns(null, null, name, null)) {
             printer.rows(
                 rows, "COLUMN_NAME", "TYPE_NAME", "COLUMN_SIZE", "IS_NULLABLE", "COLUMN_DEF");

@@ -1,7 +1,6 @@
 package dev.lockstep.cli.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.sql.bench.ConsistencyOptions;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 @Timeout(600)
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class DatabaseKillTest {
   private static final int ROUNDS = 4;
 
@@ -44,11 +45,8 @@ class DatabaseKillTest {
 
   private SqlProcesses shop;
 
-  private void start(String engine) throws IOException {
-    assumeTrue(
-        engine.equals("h2") || PostgresServer.installed().isPresent(),
-        "PostgreSQL is not installed");
-    shop = new SqlProcesses(folder, engine);
+  private void start() throws IOException {
+    shop = new SqlProcesses(folder);
   }
 
   @AfterEach
@@ -67,7 +65,7 @@ class DatabaseKillTest {
 
   @Test
   void downStopsTheDatabaseOfAKilledReplica() throws IOException {
-    start("postgres");
+    start();
     shop.start(0);
     awaitDatabase(0);
     shop.kill(0);
@@ -93,7 +91,7 @@ class DatabaseKillTest {
   @ParameterizedTest(name = "all: {0}")
   @ValueSource(booleans = {false, true})
   void killedDatabasesAreMadeAnew(boolean all) throws Exception {
-    start("postgres");
+    start();
     shop.startAll();
     shop.awaitHealth(() -> false);
     History history =
@@ -111,13 +109,12 @@ class DatabaseKillTest {
   }
 
   /** Its files cannot grow any more; those of the replica are much smaller. */
-  @ParameterizedTest
-  @ValueSource(strings = {"h2", "postgres"})
-  void aFullDiskUnderOneDatabaseIsOutlived(String engine) throws Exception {
-    start(engine);
+  @Test
+  void aFullDiskUnderOneDatabaseIsOutlived() throws Exception {
+    start();
     shop.startAll();
     shop.awaitHealth(() -> false);
-    ProcessHandle database = engine.equals("h2") ? shop.process(3).toHandle() : awaitDatabase(3);
+    ProcessHandle database = awaitDatabase(3);
     limitFiles(database, Integer.toString(16 << 20));
     History history =
         shop.during(

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.cli.fixtures.Commands;
-import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,15 +17,15 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs programs in their own JVMs, with the self-contained jar as their only driver. It needs
  * {@code mvn} on the path, to fetch their libraries.
  */
 @Tag("release")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class DriverJarTest {
   private static final Path PROGRAMS = Path.of("src/test/resources/driver-jar").toAbsolutePath();
   private static final String JAVA = System.getProperty("java.home") + "/bin/java";
@@ -70,11 +69,9 @@ class DriverJarTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"h2", "postgres"})
-  void springBootAndSqllineWork(String engine) throws Exception {
-    assumeTrue(engine.equals("h2") || PostgresServer.installed().isPresent());
-    try (SqlProcesses cluster = new SqlProcesses(directory, engine)) {
+  @Test
+  void springBootAndSqllineWork() throws Exception {
+    try (SqlProcesses cluster = new SqlProcesses(directory)) {
       cluster.startAll();
       cluster.awaitHealth(() -> false);
       String url = "jdbc:lockstep:" + cluster.replica(0).getParent();

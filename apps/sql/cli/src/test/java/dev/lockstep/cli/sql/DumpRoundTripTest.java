@@ -1,7 +1,6 @@
 package dev.lockstep.cli.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.sql.jdbc.LockstepDriver;
@@ -12,16 +11,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -29,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * into a plain database again. The engine's dumps of the first and the last must be equal.
  */
 @Tag("slow")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class DumpRoundTripTest {
   private static final String URL = "jdbc:lockstep:@round-trip";
   private static final Path SOURCES = Path.of("src/test/resources/dumps").toAbsolutePath();
@@ -69,44 +66,6 @@ class DumpRoundTripTest {
     return export;
   }
 
-  private static List<String> h2Script(Statement statement) throws SQLException {
-    List<String> lines = new ArrayList<>();
-    try (ResultSet rows = statement.executeQuery("script simple")) {
-      while (rows.next()) {
-        lines.add(rows.getString(1));
-      }
-    }
-    lines.removeIf(line -> line.matches("(?s)(CREATE USER|GRANT|--).*"));
-    lines.sort(null);
-    return lines;
-  }
-
-  @Test
-  void h2() throws Exception {
-    start(LocalSqlCluster.builder());
-    Path dump = directory.resolve("dump.sql");
-    try (Connection first = DriverManager.getConnection("jdbc:h2:mem:", "sa", "");
-        Connection last = DriverManager.getConnection("jdbc:h2:mem:", "sa", "");
-        Statement original = first.createStatement();
-        Statement copy = last.createStatement()) {
-      original.execute("runscript from '" + SOURCES.resolve("shop.h2.sql") + "'");
-      original.execute("script to '" + dump + "'");
-      String dropAll =
-          "drop schema archive cascade; drop table track, artist cascade;"
-              + " drop domain short_name; drop sequence ticket";
-      copy.execute("runscript from '" + importAndExport(dump, dropAll) + "'");
-      assertThat(h2Script(copy)).containsExactlyInAnyOrderElementsOf(h2Script(original));
-    }
-    assertThat(
-            sql(
-                "shell",
-                "--json",
-                "-e",
-                "insert into track (artist) values (1);"
-                    + "select id, ticket from track where id > 2"))
-        .contains("[[3,110]]");
-  }
-
   private Engine postgres(int replica) {
     try {
       return PostgresServer.start(directory.resolve("postgres-" + replica), 0).engine();
@@ -131,7 +90,6 @@ class DumpRoundTripTest {
 
   @Test
   void postgres() throws Exception {
-    assumeTrue(PostgresServer.installed().isPresent());
     start(LocalSqlCluster.builder().engine(this::postgres));
     try (PostgresServer plain = PostgresServer.start(directory.resolve("plain"), 0)) {
       String address = plain.address().substring("jdbc:".length());

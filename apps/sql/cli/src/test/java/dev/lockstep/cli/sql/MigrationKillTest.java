@@ -2,9 +2,7 @@ package dev.lockstep.cli.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -19,11 +17,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A migration is done wholly or not at all, whichever process is killed in the middle of it. */
 @Tag("slow")
 @Timeout(600)
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class MigrationKillTest {
 
   private static final String FIRST_HALF =
@@ -35,8 +35,7 @@ class MigrationKillTest {
 
   @BeforeAll
   static void start() throws IOException {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
-    shop = new SqlProcesses(folder, "postgres");
+    shop = new SqlProcesses(folder);
   }
 
   @AfterAll

@@ -1,7 +1,6 @@
 package dev.lockstep.cli.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.sql.bench.Bank;
 import dev.lockstep.sql.bench.ConsistencyOptions;
@@ -9,7 +8,6 @@ import dev.lockstep.sql.bench.ListAppend;
 import dev.lockstep.sql.history.SnapshotChecker;
 import dev.lockstep.sql.history.SnapshotChecker.Freshness;
 import dev.lockstep.sql.history.SnapshotChecker.Verdict;
-import dev.lockstep.sql.server.engine.PostgresServer;
 import dev.lockstep.testsupport.Sizes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,17 +15,18 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Replicas as processes, with their databases in files, killed while transactions run: one after
- * the other, and all at once. What was acknowledged must be there, once.
+ * Replicas as processes, killed while transactions run: one after the other, and all at once. What
+ * was acknowledged must be there, once.
  */
 @Tag("slow")
 @Timeout(900)
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class ReplicaKillTest {
   /** Killed all at once, replicas serve for only a small part of the time. */
   private static ConsistencyOptions options(boolean all) {
@@ -37,11 +36,8 @@ class ReplicaKillTest {
   @TempDir private Path folder;
   private SqlProcesses shop;
 
-  private void start(String engine) throws IOException {
-    assumeTrue(
-        engine.equals("h2") || PostgresServer.installed().isPresent(),
-        "PostgreSQL is not installed");
-    shop = new SqlProcesses(folder, engine);
+  private void start() throws IOException {
+    shop = new SqlProcesses(folder);
     shop.startAll();
     shop.awaitHealth(() -> false);
   }
@@ -66,18 +62,16 @@ class ReplicaKillTest {
         });
   }
 
-  @ParameterizedTest(name = "{0}, all: {1}")
-  @CsvSource({"h2, false", "h2, true", "postgres, false", "postgres, true"})
-  void noAppendIsLostOrDoubled(String engine, boolean all) throws Exception {
-    start(engine);
+  @ParameterizedTest(name = "all: {0}")
+  @ValueSource(booleans = {false, true})
+  void noAppendIsLostOrDoubled(boolean all) throws Exception {
+    start();
     Verdict verdict =
         SnapshotChecker.check(
             whileReplicasAreKilled(all, () -> ListAppend.run(shop.database(), options(all))),
             Freshness.REAL_TIME);
     System.out.println(
-        "[measured] "
-            + engine
-            + ", killed "
+        "[measured] killed "
             + (all ? "all" : "one by one")
             + ": committed "
             + verdict.committed()
@@ -93,7 +87,7 @@ class ReplicaKillTest {
   @ParameterizedTest(name = "all: {0}")
   @ValueSource(booleans = {false, true})
   void noTransferIsLostOrDoubled(boolean all) throws Exception {
-    start("h2");
+    start();
     Bank.Report report = whileReplicasAreKilled(all, () -> Bank.run(shop.database(), options(all)));
     assertThat(report.anomalies()).isEmpty();
     shop.assertDatabasesAreEqual();

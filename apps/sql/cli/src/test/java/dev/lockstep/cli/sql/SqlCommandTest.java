@@ -6,17 +6,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.sql.server.engine.PostgresServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands on a plain engine, which they take by its URL. */
+@Tag("integration")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class SqlCommandTest {
   @TempDir private Path directory;
+  private PostgresServer plain;
   private String out;
   private String err;
 
@@ -27,13 +35,27 @@ class SqlCommandTest {
     return output.code();
   }
 
-  private static String url(TestInfo test) {
-    return "jdbc:h2:mem:" + test.getTestMethod().orElseThrow().getName() + ";DB_CLOSE_DELAY=-1";
+  private String url() {
+    if (plain == null) {
+      try {
+        plain = PostgresServer.scratch();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return plain.address();
   }
 
-  private int shell(TestInfo test, String sql, String... more) {
+  @AfterEach
+  void dropDatabase() {
+    if (plain != null) {
+      plain.close();
+    }
+  }
+
+  private int shell(String sql, String... more) {
     String[] arguments = new String[5 + more.length];
-    System.arraycopy(new String[] {"sql", "shell", url(test), "-e", sql}, 0, arguments, 0, 5);
+    System.arraycopy(new String[] {"sql", "shell", url(), "-e", sql}, 0, arguments, 0, 5);
     System.arraycopy(more, 0, arguments, 5, more.length);
     return run(arguments);
   }
@@ -85,7 +107,7 @@ class SqlCommandTest {
   }
 
   @Test
-  void onlyGroupsWithoutEarlierReplicasGetALocale() throws Exception {
+  void aGroupGetsALocale() throws Exception {
     Path shop = directory.resolve("shop");
 
     assertThat(run("sql", "init", shop.toString(), "--engine=postgres", "--locale=de; rm"))
@@ -106,10 +128,9 @@ class SqlCommandTest {
   }
 
   @Test
-  void theShellPrintsTables(TestInfo test) {
+  void theShellPrintsTables() {
     assertThat(
             shell(
-                test,
                 "create table t (id int primary key, name varchar(20));\n"
                     + "insert into t values (1, 'one'), (20, null);\n"
                     + "select * from t order by id;"))
@@ -118,7 +139,7 @@ class SqlCommandTest {
         .contains(
             """
             +----+------+
-            | ID | NAME |
+            | id | name |
             +----+------+
             |  1 | one  |
             | 20 | NULL |
@@ -126,38 +147,37 @@ class SqlCommandTest {
             2 rows
             """)
         .contains("2 rows changed (");
-    assertThat(shell(test, "tables\ncolumns t\n")).isZero();
-    assertThat(out).contains("PUBLIC", "CHARACTER VARYING").doesNotContain("INFORMATION_SCHEMA");
+    assertThat(shell("tables\ncolumns t\n")).isZero();
+    assertThat(out).contains("public", "varchar").doesNotContain("information_schema");
   }
 
   @Test
-  void theShellPrintsJson(TestInfo test) throws Exception {
-    assertThat(shell(test, "select 1 as a, 'x' as b, null as c", "--json")).isZero();
+  void theShellPrintsJson() throws Exception {
+    assertThat(shell("select 1 as a, 'x' as b, null as c", "--json")).isZero();
     assertThat(out.strip())
-        .isEqualTo("{\"columns\":[\"A\",\"B\",\"C\"],\"rows\":[[1,\"x\",null]]}");
+        .isEqualTo("{\"columns\":[\"a\",\"b\",\"c\"],\"rows\":[[1,\"x\",null]]}");
   }
 
   @Test
-  void transactionsBeginAndEnd(TestInfo test) {
+  void transactionsBeginAndEnd() {
     assertThat(
             shell(
-                test,
                 "create table t (id int primary key); begin; insert into t values (1); rollback;"
                     + " begin; insert into t values (2); commit; select id from t"))
         .isZero();
     assertThat(out).contains("Rolled back.", "Committed.", "|  2 |").doesNotContain("|  1 |");
-    assertThat(shell(test, "commit;")).isEqualTo(1);
+    assertThat(shell("commit;")).isEqualTo(1);
     assertThat(err).isEqualTo("lockstep: No transaction has begun. [SQLSTATE 25000]\n");
   }
 
   @Test
-  void theFirstFailureEndsAScript(TestInfo test) {
-    assertThat(shell(test, "select * from nowhere; select 5 as five;")).isEqualTo(1);
+  void theFirstFailureEndsAScript() {
+    assertThat(shell("select * from nowhere; select 5 as five;")).isEqualTo(1);
     assertThat(err)
         .startsWith("lockstep: ")
-        .contains("NOWHERE", "[SQLSTATE 42S0")
+        .contains("nowhere", "[SQLSTATE 42P01")
         .doesNotContain("\tat");
-    assertThat(out).doesNotContain("FIVE");
+    assertThat(out).doesNotContain("five");
   }
 
   @Test
@@ -167,16 +187,16 @@ class SqlCommandTest {
   }
 
   @Test
-  void workloadsAreRunAndJudged(TestInfo test) throws Exception {
+  void workloadsAreRunAndJudged() throws Exception {
     Path file = directory.resolve("history.json");
-    assertThat(run("sql", "bench", "append", url(test), "--transactions=200", "--history=" + file))
+    assertThat(run("sql", "bench", "append", url(), "--transactions=200", "--history=" + file))
         .isZero();
     assertThat(out).contains("Snapshot isolation explains all of it.");
     assertThat(run("sql", "bench", "check", file.toString(), "--json")).isZero();
     JsonNode verdict = new ObjectMapper().readTree(out);
     assertThat(verdict.path("valid").asBoolean()).isTrue();
     assertThat(verdict.path("committed").asInt()).isPositive();
-    assertThat(run("sql", "bench", "bank", url(test), "--transactions=200")).isZero();
+    assertThat(run("sql", "bench", "bank", url(), "--transactions=200")).isZero();
     Files.writeString(
         file,
         "[{\"process\":0,\"type\":\"invoke\",\"value\":[[\"r\",1,null]]},\n"
@@ -186,35 +206,35 @@ class SqlCommandTest {
   }
 
   @Test
-  void tpccIsLoadedRunAndDrawn(TestInfo test) throws Exception {
+  void tpccIsLoadedRunAndDrawn() throws Exception {
     assertThat(
             run(
                 "sql",
                 "bench",
                 "tpcc",
-                url(test),
+                url(),
                 "--load",
                 "--percent=1",
                 "--terminals=2",
                 "--warm-up=0",
                 "--seconds=1",
-                "--label=plain H2",
+                "--label=plain",
                 "--json"))
         .isZero();
     assertThat(err).contains("1 of 1 warehouses are loaded");
     Path file = Files.writeString(directory.resolve("result.json"), out);
     assertThat(run("sql", "bench", "plot", file.toString(), file.toString(), "--to=" + directory))
         .isZero();
-    assertThat(Files.readString(directory.resolve("throughput.svg"))).contains("plain H2");
+    assertThat(Files.readString(directory.resolve("throughput.svg"))).contains("plain");
     assertThat(directory.resolve("latency.svg")).exists();
   }
 
   @Test
-  void badInputIsASentence(TestInfo test) {
-    assertThat(run("sql", "bench", "append", url(test), "--isolation=chaos")).isEqualTo(2);
+  void badInputIsASentence() {
+    assertThat(run("sql", "bench", "append", url(), "--isolation=chaos")).isEqualTo(2);
     assertThat(err).contains("--isolation is 'chaos' but must be");
-    assertThat(run("sql", "bench", "append", url(test), "--processes=0")).isEqualTo(2);
-    assertThat(run("sql", "bench", "tpcc", url(test), "--warehouses=0")).isEqualTo(2);
+    assertThat(run("sql", "bench", "append", url(), "--processes=0")).isEqualTo(2);
+    assertThat(run("sql", "bench", "tpcc", url(), "--warehouses=0")).isEqualTo(2);
     assertThat(run("sql", "bench", "check", "/no/such/file")).isEqualTo(2);
     assertThat(err).hasLineCount(1);
     assertThat(run("sql")).isEqualTo(2);

@@ -2,7 +2,6 @@ package dev.lockstep.cli.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.config.ClusterDirectory;
@@ -33,13 +32,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group of databases is changed while its drivers work. */
 @Tag("slow")
 @Timeout(1800)
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class SqlGroupChangeTest {
   @TempDir Path folder;
   private SqlProcesses processes;
@@ -51,12 +50,9 @@ class SqlGroupChangeTest {
     return output.out();
   }
 
-  private void start(String engine) throws IOException {
-    assumeTrue(
-        engine.equals("h2") || PostgresServer.installed().isPresent(),
-        "PostgreSQL is not installed");
+  private void start() throws IOException {
     shop = folder.resolve("shop").toString();
-    processes = new SqlProcesses(folder, engine);
+    processes = new SqlProcesses(folder);
     processes.startAll();
     processes.awaitHealth(() -> false);
   }
@@ -78,10 +74,9 @@ class SqlGroupChangeTest {
             .toArray(String[]::new));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"h2", "postgres"})
-  void theMasterIsReplacedUnderTpcc(String engine) throws Exception {
-    start(engine);
+  @Test
+  void theMasterIsReplacedUnderTpcc() throws Exception {
+    start();
     Database database = Database.of("jdbc:lockstep:" + shop + "?timeoutMillis=120000");
     Scale scale = Scale.part(2, 1);
     Loader.load(database, scale, any -> {});
@@ -94,7 +89,7 @@ class SqlGroupChangeTest {
             Run.run(
                 database,
                 new Options(scale, 4, false, 0, Sizes.of(5, 15), 1, List.of()),
-                engine,
+                "replicated",
                 any -> {});
         assertThat(result.failure()).isNull();
         assertThat(result.violatedConditions()).isEmpty();
@@ -116,7 +111,7 @@ class SqlGroupChangeTest {
 
   @Test
   void aDatabaseOutlivesItsFoundersAndIsRestored() throws Exception {
-    start("h2");
+    start();
     try (SqlClient client = SqlClient.open(Path.of(shop));
         SqlSession session = client.openSession()) {
       session.execute(SqlStatement.of("create table t (id int primary key)"));
@@ -145,7 +140,7 @@ class SqlGroupChangeTest {
 
   @Test
   void aRevokedClientCannotGoOnReading() throws Exception {
-    start("h2");
+    start();
     shell("create table t (id int primary key)");
     Path stolen = ClusterDirectory.open(Path.of(shop)).issueClient("stolen").path();
     try (SqlClient client = SqlClient.open(stolen);
@@ -169,7 +164,7 @@ class SqlGroupChangeTest {
 
   @Test
   void driversFollowAReplicaToAnotherPort() throws Exception {
-    start("h2");
+    start();
     try (SqlClient client = SqlClient.open(Path.of(shop));
         SqlSession session = client.openSession()) {
       session.execute(SqlStatement.of("create table t (id int primary key)"));
@@ -189,7 +184,7 @@ class SqlGroupChangeTest {
   /** At most one of the founders that have signed for the logged statement remains. */
   @Test
   void aRestoreReplacesFoundersWhoseSignaturesAreInTheLog() throws Exception {
-    start("h2");
+    start();
     shell("create table t (id int primary key); insert into t select count(*) + 1001 from t");
     run("sql", "verify", shop, "--no-load");
     String backup = folder.resolve("backup").toString();
@@ -210,7 +205,7 @@ class SqlGroupChangeTest {
 
   @Test
   void aNewReplicaUsesTheServerThatItsOwnerNames() throws Exception {
-    start("postgres");
+    start();
     shell("create table t (id int primary key); insert into t values (7)");
     try (PostgresServer own = PostgresServer.start(folder.resolve("own"), 0, "C.UTF-8")) {
       view("add", "--host=127.0.0.1");

@@ -38,16 +38,12 @@ final class SqlProcesses implements AutoCloseable {
   private final Process[] replicas = new Process[REPLICAS_MAX];
 
   /** Makes the folder of a cluster; nothing runs yet. */
-  SqlProcesses(Path folder, String engine) throws IOException {
+  SqlProcesses(Path folder) throws IOException {
     this.folder = folder;
     directory = folder.resolve("shop");
     Commands.Output made =
-        Commands.run(
-            "sql",
-            "init",
-            directory.toString(),
-            "--engine=" + engine,
-            "--base-port=" + TestGroup.freePorts());
+        Commands.run("sql", "init", directory.toString(), "--base-port=" + TestGroup.freePorts());
+
     assertThat(made.code()).as(made.err()).isZero();
   }
 

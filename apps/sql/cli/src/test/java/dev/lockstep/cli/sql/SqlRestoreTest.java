@@ -8,14 +8,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restored database replays a log whose signatures were made before the restore. */
 @Tag("slow")
 @Timeout(600)
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class SqlRestoreTest {
   @TempDir Path folder;
 
@@ -25,12 +26,11 @@ class SqlRestoreTest {
     return output.out();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"h2", "postgres"})
-  void vouchedTransactionsAndTheUpgradeOfTheRulesAreRestored(String engine) throws IOException {
+  @Test
+  void vouchedTransactionsAreRestored() throws IOException {
     String shop = folder.resolve("shop").toString();
     String backup = folder.resolve("backup").toString();
-    try (SqlProcesses processes = new SqlProcesses(folder, engine)) {
+    try (SqlProcesses processes = new SqlProcesses(folder)) {
       processes.startAll();
       processes.awaitHealth(() -> false);
       run(

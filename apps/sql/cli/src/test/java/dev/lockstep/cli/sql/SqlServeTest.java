@@ -2,12 +2,10 @@ package dev.lockstep.cli.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.OutsideProgram;
 import dev.lockstep.cli.fixtures.ServingCommand;
-import dev.lockstep.sql.server.engine.PostgresServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -21,11 +19,13 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code sql serve} on replica processes. */
 @Tag("slow")
 @Timeout(900)
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class SqlServeTest {
   @TempDir Path folder;
 
@@ -37,9 +37,8 @@ class SqlServeTest {
   @Test
   void oneConnectionLastsThroughALeaderChangeARestartOfEachReplicaAndAReplacement()
       throws Exception {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
     Path shop = folder.resolve("shop");
-    try (SqlProcesses processes = new SqlProcesses(folder, "postgres")) {
+    try (SqlProcesses processes = new SqlProcesses(folder)) {
       processes.startAll();
       processes.awaitHealth(() -> false);
       try (ServingCommand front =
@@ -91,9 +90,8 @@ class SqlServeTest {
 
   @Test
   void eachUserNeedsThePasswordOfItsClientAndActsAsThat() throws Exception {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
     Path shop = folder.resolve("shop");
-    try (SqlProcesses processes = new SqlProcesses(folder, "postgres")) {
+    try (SqlProcesses processes = new SqlProcesses(folder)) {
       run("client-cert", shop.toString(), "ann", "--role=writer");
       run("client-cert", shop.toString(), "bob", "--role=writer");
       processes.startAll();

@@ -2,7 +2,6 @@ package dev.lockstep.cli.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.sql.server.DatabaseFile;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Timeout(600)
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class SqlStatusTest {
   @TempDir Path folder;
 
@@ -38,9 +39,8 @@ class SqlStatusTest {
   /** With four different results, the client cannot have any replica repaired. */
   @Test
   void databasesThatAllDifferAreShown() throws Exception {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
     String shop = folder.resolve("shop").toString();
-    try (SqlProcesses processes = new SqlProcesses(folder, "postgres")) {
+    try (SqlProcesses processes = new SqlProcesses(folder)) {
       for (int id = 0; id < 3; id++) {
         servers.add(PostgresServer.start(folder.resolve("own-" + id), 0, "C.UTF-8"));
         new DatabaseFile(servers.get(id).address().replace("user=postgres", "user=lockstep"))

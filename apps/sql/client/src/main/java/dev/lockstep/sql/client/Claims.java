@@ -38,24 +38,13 @@ final class Claims {
     return claims.size();
   }
 
-  /** Whether a step has changed rows. Under version 1 of the SQL rules, results do not say that. */
+  /** Whether a step has changed rows. */
   boolean haveWritten() {
     return wrote;
   }
 
   SqlStep step(int index) {
     return claims.get(index).step();
-  }
-
-  /** The hash of what the application saw of a step. */
-  byte[] shown(int index) {
-    return shown.get(index);
-  }
-
-  /** The bytes of the rows that the commit must carry for a step. */
-  int neededRowBytes(int index) {
-    WrittenRows rows = written.get(index);
-    return rows == null || optional.contains(index) ? 0 : rows.rows().length;
   }
 
   void add(SqlStep step, StepResult result) {

@@ -1,6 +1,5 @@
 package dev.lockstep.sql.client;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.CommitteeMessage;
 import dev.lockstep.sql.message.CommitteeMessage.Drain;
 import dev.lockstep.sql.message.CommitteeMessage.Inquiry;
@@ -161,9 +160,7 @@ final class Committee {
    * @param own the transaction that is not waited for, or 0
    */
   void drain(long own, long deadline) throws SQLException {
-    if (!client.has(Ability.UNBROKEN_TENURE)) {
-      return;
-    } else if (order().isEmpty()) {
+    if (order().isEmpty()) {
       reports(deadline);
     }
     ask(

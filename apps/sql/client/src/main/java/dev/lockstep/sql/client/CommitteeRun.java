@@ -98,7 +98,7 @@ final class CommitteeRun {
             like.timeMicros() == 0 ? standing.timeMicros() : like.timeMicros(),
             like.seed(),
             like.origin(),
-            like.followsVersion6()),
+            like.leavesSequences()),
         standing.version());
   }
 
@@ -223,7 +223,7 @@ final class CommitteeRun {
    * Throws unless its effects may be published. Within a lease nobody can have passed its locks.
    */
   void prepare(long deadline) throws SQLException {
-    if (header.followsVersion6() && !isPrepared && !isLeased()) {
+    if (!isPrepared && !isLeased()) {
       conversation.cancel(false);
       placement.prepare(deadline);
     }

@@ -1,6 +1,5 @@
 package dev.lockstep.sql.client;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.Call;
 import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.CommitteeMessage.Header;
@@ -102,7 +101,7 @@ final class CommitteeTransaction {
             0,
             route.client().newTransactionId(),
             session.origin,
-            route.client().has(Ability.UNBROKEN_TENURE));
+            true);
   }
 
   boolean isFailed() {
@@ -577,7 +576,7 @@ final class CommitteeTransaction {
             leased,
             header.timeMicros(),
             earlier.call,
-            header.followsVersion6(),
+            true,
             in -> (asked, question) -> null,
             deadline);
     return earlier.covers(again.notes().moves())
@@ -606,7 +605,7 @@ final class CommitteeTransaction {
             timeMicros,
             header.seed(),
             header.origin(),
-            header.followsVersion6());
+            true);
     for (int tries = 1; ; tries++) {
       CommitteeRun one =
           CommitteeRun.begin(

@@ -44,11 +44,10 @@ final class Followers {
     hasNewConnection.set(true);
   }
 
-  /** In the optimised variant the others follow the master, by several steps at a time. */
+  /** The others follow the master, by several steps at a time. */
   boolean isDue() {
-    return client.settings().variant() == SqlVariant.OPTIMISED
-        && (claims.size() - passedOn >= HELD_STEPS
-            || System.nanoTime() - passedOnNanos >= HELD_NANOS);
+    return claims.size() - passedOn >= HELD_STEPS
+        || System.nanoTime() - passedOnNanos >= HELD_NANOS;
   }
 
   /** Has the other replicas do what the master has done. */

@@ -277,19 +277,16 @@ final class Group {
     }
   }
 
-  /**
-   * Whether a snapshot misses commits that an advisory lock guards; never before version 3 of the
-   * rules.
-   */
+  /** Whether a snapshot misses commits that an advisory lock guards. */
   boolean isStale(SqlCommand.CheckLock check, long deadline) throws SQLException {
     try {
       awaitAnswer(order(check), deadline);
       return false;
     } catch (SQLException e) {
-      if (!"40001".equals(e.getSQLState()) && !"08P01".equals(e.getSQLState())) {
+      if (!"40001".equals(e.getSQLState())) {
         throw e;
       }
-      return "40001".equals(e.getSQLState());
+      return true;
     }
   }
 

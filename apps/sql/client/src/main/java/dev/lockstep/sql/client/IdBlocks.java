@@ -17,7 +17,7 @@ import java.util.Map;
  * a time the more it draws, up to a limit; what it does not use leaves gaps.
  */
 final class IdBlocks {
-  /** What a group under version 1 of the SQL rules reserves at a time. */
+  /** What it reserves at a time. */
   private static final int RESERVE_MAX = 1000;
 
   private static final class Block {

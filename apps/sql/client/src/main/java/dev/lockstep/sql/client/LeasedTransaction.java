@@ -1,7 +1,6 @@
 package dev.lockstep.sql.client;
 
 import dev.lockstep.services.command.RefusedException;
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.DrawnId;
 import dev.lockstep.sql.message.Ordering;
@@ -346,7 +345,6 @@ final class LeasedTransaction {
   Drawn drawnAfter(Drawn before, long deadline) {
     try {
       if (isHeld
-          && route.client().has(Ability.UNBROKEN_TENURE)
           && route.leased(id, 0).group().call(new SqlCommand.AskDrawn(), deadline)
               instanceof SqlReply.HasDrawn has) {
         return has.drawn().values().isEmpty()

@@ -68,8 +68,8 @@ final class ReadTransaction implements SessionLinks.Listener {
    * @throws SQLException {@code 40001} if no f+1 say the same
    */
   StepResult perform(SqlStep given, long deadline) throws SQLException {
-    boolean checked = client.rules().recordsRows(deadline);
-    SqlStep step = checked ? route.checked(given, clockMicros) : given;
+
+    SqlStep step = route.checked(given, clockMicros);
     int index = stepsBegun++;
     answers.expectNone();
     if (index < STEPS_KEPT) {

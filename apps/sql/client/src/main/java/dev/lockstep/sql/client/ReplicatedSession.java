@@ -1,7 +1,6 @@
 package dev.lockstep.sql.client;
 
 import dev.lockstep.api.Need;
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.ExportRequest;
 import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.Notification;
@@ -85,7 +84,7 @@ final class ReplicatedSession implements SqlSession {
   /** Before each step. The port for sessions would not say why it turns a client away. */
   private void checkRights(long deadline) throws SQLException {
     if (writing == null && reading == null) {
-      client.rules().recordsRows(deadline); // the first answer also brings the newest view
+      client.properties(deadline); // the first answer also brings the newest view
       client.require(Need.READ);
       isReader = !client.allows(Need.WRITE);
     }
@@ -134,9 +133,6 @@ final class ReplicatedSession implements SqlSession {
 
   @Override
   public void useTransactionalDdl() throws SQLException {
-    if (foldsToUpperCase()) {
-      throw SqlErrors.exception("0A000", "only PostgreSQL changes its schema in transactions");
-    }
     transactionalDdl = true;
   }
 
@@ -152,19 +148,8 @@ final class ReplicatedSession implements SqlSession {
 
   @Override
   public void setIsolation(Isolation level) throws SQLException {
-    if (level == Isolation.SERIALIZABLE) {
-      requireCommittee("SERIALIZABLE");
-    }
-    isolation = level;
-  }
 
-  private void requireCommittee(String what) throws SQLException {
-    if (!client.has(Ability.COMMITTEE)) {
-      throw SqlErrors.exception(
-          "0A000",
-          what
-              + " needs PostgreSQL and version 5 of the SQL rules; upgrade and start all replicas");
-    }
+    isolation = level;
   }
 
   @Override
@@ -190,7 +175,7 @@ final class ReplicatedSession implements SqlSession {
   @Override
   public void listen(String channel) throws SQLException {
     checkOpen();
-    requireCommittee("LISTEN");
+
     client.require(Need.READ);
     client.notifications().listen(inbox, channel, deadline());
   }
@@ -213,9 +198,7 @@ final class ReplicatedSession implements SqlSession {
 
   /** Whether the committee runs the present transaction. Snapshots that only read need none. */
   private boolean usesCommittee() throws SQLException {
-    return reading == null
-        && (autoCommit || !onlyReads() || isolation != Isolation.SNAPSHOT)
-        && (writing != null ? writing.hasCommittee() : client.has(Ability.COMMITTEE));
+    return reading == null && (autoCommit || !onlyReads() || isolation != Isolation.SNAPSHOT);
   }
 
   @Override
@@ -240,11 +223,7 @@ final class ReplicatedSession implements SqlSession {
           ? SessionScope.parse(schemaOrNull).path().stream().findFirst().orElse(null)
           : schemaOrNull;
     }
-    return foldsToUpperCase() ? "PUBLIC" : "public";
-  }
-
-  boolean foldsToUpperCase() throws SQLException {
-    return Boolean.TRUE.equals(client.databaseProperties().get("storesUpperCaseIdentifiers"));
+    return "public";
   }
 
   @Override
@@ -317,9 +296,7 @@ final class ReplicatedSession implements SqlSession {
   }
 
   private void catchUp(long key) throws SQLException {
-    if (writing != null) {
-      writing.catchUp(key, deadline());
-    } else if (reading != null) {
+    if (reading != null) {
       reading = reading.caughtUp(key, deadline());
     }
   }
@@ -342,11 +319,7 @@ final class ReplicatedSession implements SqlSession {
               client.route(),
               single,
               state,
-              client.has(Ability.COMMITTEE)
-                  ? new CommitteeTransaction(
-                      client.route(), state, isolation, onlyReads(), autoCommit)
-                  : null,
-              transactionalDdl);
+              new CommitteeTransaction(client.route(), state, isolation, onlyReads(), autoCommit));
     }
     return writing;
   }
@@ -426,6 +399,7 @@ final class ReplicatedSession implements SqlSession {
     }
     // A refusal by the group would come after the lease has ended all other transactions.
     client.require(SqlCommand.DEFINE);
+    client.recordLocale(deadline);
     SqlStep step = new SqlStep.Execute(MaxRows.without(statement), List.of());
     if (transactionalDdl && !autoCommit) {
       return done(writing().exclusively(schemaText(), step, deadline));

@@ -7,7 +7,6 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.network.Endpoint;
 import dev.lockstep.protocol.view.View;
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.CommitteeMessage;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
@@ -41,6 +40,7 @@ final class ReplicatedSqlClient implements SqlClient {
   /** Replicas that contradict others cause a verification this often at most. */
   private static final long VERIFY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
+  private static final long MIGRATION_NANOS = TimeUnit.DAYS.toNanos(1);
   private static final int WRITERS_MAX = 1000;
   private static final int WRITER_CHARACTERS_MAX = 10_000;
 
@@ -52,7 +52,6 @@ final class ReplicatedSqlClient implements SqlClient {
   private final SessionLinks links;
   private final Group group;
   private final IdBlocks ids;
-  private final GroupRules rules;
   private final Committee committee = new Committee(this);
   private final Notifications notifications = new Notifications(this);
   private final Set<CommitteeTransaction> transactions = ConcurrentHashMap.newKeySet();
@@ -66,6 +65,7 @@ final class ReplicatedSqlClient implements SqlClient {
   private final ScheduledExecutorService keeper = thread("lockstep-sql-locks");
   private final ScheduledExecutorService timer = thread("lockstep-sql-lease");
   private volatile Map<String, Object> properties;
+  private volatile boolean hasLocale;
   private volatile boolean closed;
 
   ReplicatedSqlClient(
@@ -83,7 +83,7 @@ final class ReplicatedSqlClient implements SqlClient {
             cluster.view().limits().requestBytes(),
             () -> onDissent("replicas contradicted each other"));
     ids = new IdBlocks(group, settings.idBlock());
-    rules = new GroupRules(this, background);
+
     keeper.scheduleWithFixedDelay(
         () -> sessions.forEach(ReplicatedSession::keepLocks),
         AdvisoryLocks.KEEP_MICROS,
@@ -163,10 +163,6 @@ final class ReplicatedSqlClient implements SqlClient {
     return ids;
   }
 
-  GroupRules rules() {
-    return rules;
-  }
-
   int faults() {
     return proxy.view().faults();
   }
@@ -241,20 +237,6 @@ final class ReplicatedSqlClient implements SqlClient {
     return timer;
   }
 
-  @Override
-  public int rulesVersion() throws SQLException {
-    rules.recordsRows(deadline());
-    return rules.version();
-  }
-
-  @Override
-  public boolean has(Ability ability) throws SQLException {
-    int version = rulesVersion();
-    return ability.isIn(version, false)
-        || (ability.isIn(version, true)
-            && "PostgreSQL".equals(databaseProperties().get("getDatabaseProductName")));
-  }
-
   void forget(ReplicatedSession session) {
     sessions.remove(session);
   }
@@ -292,9 +274,13 @@ final class ReplicatedSqlClient implements SqlClient {
 
   @Override
   public Map<String, Object> databaseProperties() throws SQLException {
+    return properties(deadline());
+  }
+
+  Map<String, Object> properties(long deadline) throws SQLException {
     Map<String, Object> known = properties;
     if (known == null) {
-      SqlReply reply = group.awaitAnswer(group.ask(new SqlCommand.Properties()), deadline());
+      SqlReply reply = group.awaitAnswer(group.ask(new SqlCommand.Properties()), deadline);
       if (!(reply instanceof SqlReply.PropertiesAre are)) {
         throw Group.unexpected(reply);
       }
@@ -302,6 +288,51 @@ final class ReplicatedSqlClient implements SqlClient {
       properties = known;
     }
     return known;
+  }
+
+  /** Before a definition. A database without one has no text whose order could matter. */
+  void recordLocale(long deadline) throws SQLException {
+    if (!hasLocale) {
+      try {
+        group.awaitAnswer(group.ask(new SqlCommand.RecordLocale(new byte[0], Map.of())), deadline);
+      } catch (SQLException e) {
+        if (!Set.of("0A000", "22023").contains(e.getSQLState())) {
+          throw e;
+        }
+        group.call(new CommonLocale(this).await(deadline), deadline);
+      }
+      hasLocale = true;
+    }
+  }
+
+  @Override
+  public boolean awaitsMigration() throws SQLException {
+    try {
+      learnView();
+      return false;
+    } catch (SQLException e) {
+      if (!SqlCommand.Migrate.PENDING.equals(e.getSQLState())) {
+        throw e;
+      }
+      return true;
+    }
+  }
+
+  @Override
+  public void migrate(Map<String, List<String>> replacements) throws SQLException {
+    if (awaitsMigration()) {
+      require(SqlCommand.DEFINE);
+      CommonLocale asking = new CommonLocale(this);
+      SqlCommand.RecordLocale locale = asking.await(deadline());
+      if (!asking.earlier().isEmpty()) {
+        throw SqlErrors.exception(
+            "55000",
+            "replicas "
+                + asking.earlier()
+                + " run an earlier release; stop them, or start them with this one");
+      }
+      group.call(new SqlCommand.Migrate(locale, replacements), System.nanoTime() + MIGRATION_NANOS);
+    }
   }
 
   /** Any answer of the group tells the proxy of newer views. */

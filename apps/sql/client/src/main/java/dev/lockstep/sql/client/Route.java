@@ -16,7 +16,7 @@ record Route(ReplicatedSqlClient client, Group group, IdBlocks ids) {
     return new Route(client, leased, new IdBlocks(leased, 1));
   }
 
-  /** A statement or a batch in the form of version 2 of the rules; any other step as it is. */
+  /** A statement or a batch with its clock and its limit on rows; any other step as it is. */
   SqlStep checked(SqlStep step, long clockMicros) {
     return step instanceof SqlStep.Execute || step instanceof SqlStep.Batch
         ? new SqlStep.Checked(step, clockMicros, group.commandBytesMax(), List.of())

@@ -63,9 +63,7 @@ final class SessionLinks implements AutoCloseable {
   private final EventLoop loop = group.next();
   private final ReplicaLinks links;
 
-  /**
-   * A longer {@link SessionMessage} would make a replica of an earlier release end the connection.
-   */
+  /** A longer {@link SessionMessage} would make a replica end the connection. */
   private final int stepBytesMax;
 
   private final Contacts contacts;

@@ -1,6 +1,5 @@
 package dev.lockstep.sql.client;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.message.SqlResult;
@@ -65,16 +64,14 @@ final class SessionSettings {
       return SqlResult.ofValue(SqlColumn.of("set_config", Types.VARCHAR, "text"), path);
     }
     Matcher role = ROLE.matcher(sql);
-    return role.matches() && name(role, session).equals(user(session))
-        ? SqlResult.ofCount(0)
-        : null;
+    return role.matches() && name(role).equals(user(session)) ? SqlResult.ofCount(0) : null;
   }
 
   private static boolean setsScope(ReplicatedSession session, String sql) throws SQLException {
     Matcher path = WHOLE_PATH.matcher(sql);
     Matcher setting = SETTING.matcher(sql);
     boolean setsPath = path.matches() && sql.contains("\", \"");
-    if (!(setsPath || setting.matches()) || !session.client().has(Ability.SESSION_SCOPES)) {
+    if (!(setsPath || setting.matches())) {
       return false;
     }
     String now = session.schemaText();
@@ -108,7 +105,7 @@ final class SessionSettings {
     if (!parts.matches() && !parts.usePattern(PATH).matches()) {
       return false;
     }
-    session.setSchema(name(parts, session));
+    session.setSchema(name(parts));
     return true;
   }
 
@@ -119,15 +116,13 @@ final class SessionSettings {
     }
   }
 
-  private static String name(Matcher parts, ReplicatedSession session) throws SQLException {
+  private static String name(Matcher parts) {
     if (parts.group(1) != null) {
       return parts.group(1).replace("\"\"", "\"");
     } else if (parts.group(2) != null) {
       return parts.group(2).replace("''", "'");
     }
     String name = parts.group(3);
-    return session.foldsToUpperCase()
-        ? name.toUpperCase(Locale.ROOT)
-        : name.toLowerCase(Locale.ROOT);
+    return name.toLowerCase(Locale.ROOT);
   }
 }

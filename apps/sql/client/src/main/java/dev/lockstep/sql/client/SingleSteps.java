@@ -60,7 +60,7 @@ final class SingleSteps {
     }
   }
 
-  /** Like {@link #read}, in a group with a committee. */
+  /** Like {@link #read}, but it asks the committee first. */
   StepResult query(Route route, String schema, SqlStep step, long deadline) throws SQLException {
     QuickQuery quick = new QuickQuery(route, schema, step);
     asking = quick;
@@ -87,7 +87,7 @@ final class SingleSteps {
       }
     }
     try {
-      SqlStep step = route.client().rules().recordsRows(deadline) ? route.checked(given, 0) : given;
+      SqlStep step = route.checked(given, 0);
       SqlReply reply = route.group().call(new SqlCommand.ExecuteNow(schema, step), deadline);
       if (!(reply instanceof SqlReply.Result result)) {
         throw Group.unexpected(reply);

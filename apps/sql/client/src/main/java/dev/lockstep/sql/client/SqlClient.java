@@ -6,7 +6,6 @@ import dev.lockstep.config.ClientSettings;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.network.Endpoint;
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.TrialLoad;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,15 +83,19 @@ public interface SqlClient extends AutoCloseable {
     return false;
   }
 
-  /** The version of the SQL rules that the group follows. It may rise later. */
-  default int rulesVersion() throws SQLException {
-    return 1;
+  /** Whether the database is from an earlier release, and serves nobody until it is migrated. */
+  default boolean awaitsMigration() throws SQLException {
+    return false;
   }
 
-  /** Whether the group's engine and its version of the SQL rules have an ability. */
-  default boolean has(Ability ability) throws SQLException {
-    return ability.isIn(rulesVersion(), false);
-  }
+  /**
+   * Migrates such a database, and waits for that. Does nothing with any other.
+   *
+   * @param replacements by the name of an object, the statements that make it in PostgreSQL
+   * @throws SQLException {@code 0A000} with the objects that need a replacement; nothing has
+   *     changed then
+   */
+  default void migrate(Map<String, List<String>> replacements) throws SQLException {}
 
   /** A session of its own, with auto-commit on. Sends nothing. */
   SqlSession openSession() throws SQLException;

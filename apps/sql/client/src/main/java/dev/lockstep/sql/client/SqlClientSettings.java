@@ -10,8 +10,7 @@ package dev.lockstep.sql.client;
  * @param idBlock up to how many values of a sequence are reserved at a time. More than 1 saves
  *     round trips, but leaves gaps, like a sequence's CACHE
  */
-public record SqlClientSettings(
-    SqlVariant variant, int operationPatienceMillis, int timeoutMillis, int idBlock) {
+public record SqlClientSettings(int operationPatienceMillis, int timeoutMillis, int idBlock) {
   public SqlClientSettings {
     atLeast("operationPatienceMillis", operationPatienceMillis);
     atLeast("timeoutMillis", timeoutMillis);
@@ -24,12 +23,8 @@ public record SqlClientSettings(
     }
   }
 
-  /** The optimised variant, five seconds for a step, thirty for a call, no values in advance. */
+  /** Five seconds for a step, thirty for a call, no values in advance. */
   public static SqlClientSettings defaults() {
-    return new SqlClientSettings(SqlVariant.OPTIMISED, 5_000, 30_000, 1);
-  }
-
-  public SqlClientSettings with(SqlVariant other) {
-    return new SqlClientSettings(other, operationPatienceMillis, timeoutMillis, idBlock);
+    return new SqlClientSettings(5_000, 30_000, 1);
   }
 }

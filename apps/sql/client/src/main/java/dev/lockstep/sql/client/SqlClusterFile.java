@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What {@code sql.yaml} beside {@code cluster.yaml} says: what the databases are, and where the
- * founding replicas listen to sessions. Public, and the same for everybody. A replica that has
- * joined or moved listens {@link SessionMessage#PORT_OFFSET} ports above its port for peers.
+ * What {@code sql.yaml} beside {@code cluster.yaml} says: the engine with which the group was
+ * founded, and where the founding replicas listen to sessions. Public, and the same for everybody.
+ * A replica that has joined or moved listens {@link SessionMessage#PORT_OFFSET} ports above its
+ * port for peers.
  */
 public record SqlClusterFile(String engine, List<Session> sessions) {
   /** Its name. */

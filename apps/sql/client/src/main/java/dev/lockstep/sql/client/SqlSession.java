@@ -66,8 +66,7 @@ public interface SqlSession extends AutoCloseable {
 
   /**
    * Makes definitions a part of their transactions from the next one on, and lets those exceed the
-   * size of a command. Such a transaction keeps all others waiting. It needs PostgreSQL, and
-   * version 4 of the SQL rules.
+   * size of a command. Such a transaction keeps all others waiting.
    */
   default void useTransactionalDdl() throws SQLException {
     throw SqlErrors.exception("0A000", "this session commits each definition at once");
@@ -84,12 +83,7 @@ public interface SqlSession extends AutoCloseable {
    */
   default void setReadCommitted(boolean on) {}
 
-  /**
-   * The level of the next transactions; {@link Isolation#SNAPSHOT} at first. A group without {@link
-   * dev.lockstep.sql.message.Ability#COMMITTEE} always gives that one.
-   *
-   * @throws SQLException {@code 0A000} if such a group is asked for {@link Isolation#SERIALIZABLE}
-   */
+  /** The level of the next transactions; {@link Isolation#SNAPSHOT} at first. */
   default void setIsolation(Isolation level) throws SQLException {
     if (level == Isolation.SERIALIZABLE) {
       throw SqlErrors.exception("0A000", "this session is not serializable");
@@ -99,7 +93,7 @@ public interface SqlSession extends AutoCloseable {
 
   /**
    * How long a statement waits for a lock before it fails with {@code 55P03}; 0, as at first, for
-   * no limit. Only with {@link dev.lockstep.sql.message.Ability#COMMITTEE}.
+   * no limit.
    */
   default void setLockTimeoutMillis(int millis) {}
 
@@ -108,10 +102,7 @@ public interface SqlSession extends AutoCloseable {
     throw SqlErrors.exception("0A000", "this session cannot lock the database");
   }
 
-  /**
-   * From now on the session gets the notifications that transactions commit on a channel. Only with
-   * {@link dev.lockstep.sql.message.Ability#COMMITTEE}.
-   */
+  /** From now on the session gets the notifications that transactions commit on a channel. */
   default void listen(String channel) throws SQLException {
     throw SqlErrors.exception("0A000", "this session gets no notifications");
   }

@@ -66,8 +66,7 @@ final class TrialLoader {
     try {
       return TrialLoad.decode(answer.get(ANSWER_SECONDS, TimeUnit.SECONDS));
     } catch (ExecutionException | TimeoutException | RefusedException e) {
-      return new TrialLoad(
-          TrialLoad.Status.NOT_TRIED, "it does not answer, or runs an older release");
+      return new TrialLoad(TrialLoad.Status.NOT_TRIED, "it does not answer");
     }
   }
 }

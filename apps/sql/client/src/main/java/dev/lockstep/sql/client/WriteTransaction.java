@@ -17,10 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A transaction that may change something. Its steps go to the master, and in the optimised variant
- * to the others too; the commit tells the group what was done and what was seen. When the master is
- * gone or too slow, the group gets another one, which does the steps again and must come to the
- * same. One thread at a time, but for {@link #cancel}.
+ * A step under the schema lease that may take long, so that replicas try it before it is ordered.
+ * It goes to the master, and then to the others; the commit tells the group what was done and what
+ * was seen. When the master is gone or too slow, the group gets another one, which does the steps
+ * again and must come to the same. One thread at a time, but for {@link #cancel}.
  */
 final class WriteTransaction {
   /**
@@ -28,7 +28,7 @@ final class WriteTransaction {
    */
   private static final int DOUBLINGS_MAX = 10;
 
-  private static final Set<String> EXHAUSTED_SEQUENCE = Set.of("2200H", "90006");
+  private static final Set<String> EXHAUSTED_SEQUENCE = Set.of("2200H");
 
   private final ReplicatedSqlClient client;
   private final Route route;
@@ -39,7 +39,6 @@ final class WriteTransaction {
   private volatile long id;
 
   private final Claims claims = new Claims();
-  private final boolean checked;
   private final Answers answers = new Answers();
   private final Vouchers vouchers;
   private final Followers followers;
@@ -55,10 +54,9 @@ final class WriteTransaction {
   /** Whether going back to a savepoint mends it. */
   private boolean mendable;
 
-  private WriteTransaction(Route route, String schema, boolean checked) {
+  private WriteTransaction(Route route, String schema) {
     this.route = route;
 
-    this.checked = checked;
     client = route.client();
     this.schema = schema;
 
@@ -67,8 +65,7 @@ final class WriteTransaction {
   }
 
   static WriteTransaction begin(Route route, String schema, long deadline) throws SQLException {
-    WriteTransaction transaction =
-        new WriteTransaction(route, schema, route.client().rules().recordsRows(deadline));
+    WriteTransaction transaction = new WriteTransaction(route, schema);
     transaction.begin(deadline);
     return transaction;
   }
@@ -123,34 +120,6 @@ final class WriteTransaction {
     }
   }
 
-  /** See {@link AdvisoryLocks.Snapshot}. */
-  void catchUp(long key, long deadline) throws SQLException {
-    if (failure == null || mendable) {
-      boolean couldGoOn = mendable;
-      SqlFailure before = failure;
-      failure = SqlErrors.STALE_SNAPSHOT; // stays if anything goes wrong
-      mendable = false;
-      if (route.group().isStale(new SqlCommand.CheckLock(key, id, -1), deadline)
-          && !begunAgain(failure, deadline)) {
-        throw SqlErrors.exception(failure);
-      }
-      failure = before;
-      mendable = couldGoOn;
-    }
-  }
-
-  boolean isFailed() {
-    return failure != null;
-  }
-
-  long id() {
-    return id;
-  }
-
-  Claims claims() {
-    return claims;
-  }
-
   // ---- steps --------------------------------------------------------------------------------
 
   /**
@@ -184,7 +153,7 @@ final class WriteTransaction {
   }
 
   private StepResult exchange(SqlStep first, long deadline) throws SQLException {
-    SqlStep step = checked ? route.checked(first, 0) : first;
+    SqlStep step = route.checked(first, 0);
     int index = claims.size();
     boolean hasIds = false;
     send(index, step);
@@ -321,9 +290,7 @@ final class WriteTransaction {
 
   /** False if it must be tried again, since the transaction is under way again or vouched for. */
   private boolean committed(long deadline) throws SQLException {
-    if (client.settings().variant() == SqlVariant.OPTIMISED) {
-      passOn();
-    }
+    passOn();
     try {
       Map<Integer, byte[]> given = vouchers.given();
       CompletableFuture<byte[]> call =
@@ -359,7 +326,7 @@ final class WriteTransaction {
       rollback();
       throw SqlErrors.exception(SqlFailure.conflict());
     }
-    if (checked && vouchers.allDiffer(attempt)) {
+    if (vouchers.allDiffer(attempt)) {
       rollback();
       throw SqlErrors.differentEverywhere();
     }

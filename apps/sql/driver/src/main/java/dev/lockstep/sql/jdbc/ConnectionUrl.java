@@ -1,7 +1,6 @@
 package dev.lockstep.sql.jdbc;
 
 import dev.lockstep.sql.client.SqlErrors;
-import dev.lockstep.sql.client.SqlVariant;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,7 +19,6 @@ import java.util.TreeMap;
  * @param text the URL as it was given
  * @param clientFolderOrNull with the client's keys and the addresses of the replicas
  * @param clientNameOrNull of a client that the program made itself; one of both is there
- * @param variant of the protocol, for a client that a folder names
  * @param timeoutMillis how long a call waits for the group
  * @param readOnly whether connections begin as read-only
  * @param schemaOrNull in which names are sought at first
@@ -31,7 +29,6 @@ record ConnectionUrl(
     String text,
     Path clientFolderOrNull,
     String clientNameOrNull,
-    SqlVariant variant,
     int timeoutMillis,
     boolean readOnly,
     String schemaOrNull,
@@ -39,14 +36,12 @@ record ConnectionUrl(
 
   static final String PREFIX = "jdbc:lockstep:";
   static final String TIMEOUT = "timeoutMillis";
-  static final String VARIANT = "variant";
   static final String READ_ONLY = "readOnly";
   static final String SCHEMA = "schema";
   static final String TRANSACTIONAL_DDL = "transactionalDdl";
   static final int TIMEOUT_DEFAULT_MILLIS = 30_000;
 
-  private static final List<String> NAMES =
-      List.of(TIMEOUT, READ_ONLY, SCHEMA, VARIANT, TRANSACTIONAL_DDL);
+  private static final List<String> NAMES = List.of(TIMEOUT, READ_ONLY, SCHEMA, TRANSACTIONAL_DDL);
 
   /** The folder of the client within that of a cluster on this machine. */
   private static final String CLIENT = "client";
@@ -98,7 +93,6 @@ record ConnectionUrl(
         url,
         named ? null : folder(place),
         named ? place.substring(1) : null,
-        variant(properties.get(VARIANT)),
         timeout(properties.get(TIMEOUT)),
         truth(READ_ONLY, properties.get(READ_ONLY)),
         properties.get(SCHEMA),
@@ -140,18 +134,6 @@ record ConnectionUrl(
     } catch (IllegalArgumentException e) {
       return Path.of(text);
     }
-  }
-
-  private static SqlVariant variant(String textOrNull) throws SQLException {
-    for (SqlVariant variant : SqlVariant.values()) {
-      if (variant.name().equalsIgnoreCase(textOrNull)) {
-        return variant;
-      }
-    }
-    if (textOrNull == null) {
-      return SqlVariant.OPTIMISED;
-    }
-    throw bad(VARIANT + " is '" + textOrNull + "' but must be optimised or standard.");
   }
 
   private static int timeout(String textOrNull) throws SQLException {

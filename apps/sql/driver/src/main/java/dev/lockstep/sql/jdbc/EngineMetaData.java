@@ -2,7 +2,6 @@ package dev.lockstep.sql.jdbc;
 
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.jdbc.refused.Refusal;
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SqlRows;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -111,8 +110,7 @@ final class EngineMetaData implements InvocationHandler {
         return connection.isReadOnly();
       case "supportsTransactionIsolationLevel":
         return LockstepConnection.isIsolation((Integer) arguments[0])
-            || (arguments[0].equals(Connection.TRANSACTION_SERIALIZABLE)
-                && session.client().has(Ability.COMMITTEE));
+            || (arguments[0].equals(Connection.TRANSACTION_SERIALIZABLE));
       case "supportsResultSetType":
         return LockstepConnection.isResultType((Integer) arguments[0]);
       case "supportsResultSetConcurrency":

@@ -4,7 +4,6 @@ import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.jdbc.refused.NoClientInfo;
 import dev.lockstep.sql.jdbc.refused.Refusal;
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlDescription;
@@ -50,11 +49,8 @@ final class LockstepConnection implements MemoryLobs, NoClientInfo {
    * @param onClose run once, when the connection is closed or aborted
    */
   LockstepConnection(SqlClient client, ConnectionUrl url, Runnable onClose) throws SQLException {
-    hasTransactionalDdl =
-        url.transactionalDdlOrNull() == null
-            ? client.has(Ability.SCHEMA_LEASE)
-            : url.transactionalDdlOrNull();
-    boolean sendsZone = client.has(Ability.SESSION_SCOPES);
+    hasTransactionalDdl = !Boolean.FALSE.equals(url.transactionalDdlOrNull());
+
     session = client.openSession();
     markerTypes = new MarkerTypes(session);
     this.url = url;
@@ -71,7 +67,7 @@ final class LockstepConnection implements MemoryLobs, NoClientInfo {
       session.setSchema(url.schemaOrNull());
     }
     Map<String, String> zone = Map.of("timezone", zoneOfProgram());
-    if (sendsZone && SessionScope.hasZone(zone)) {
+    if (SessionScope.hasZone(zone)) {
       session.setSchema(new SessionScope(List.of(session.schema()), zone, false).text());
     }
   }
@@ -355,14 +351,10 @@ final class LockstepConnection implements MemoryLobs, NoClientInfo {
     };
   }
 
-  /** Without a committee, a transaction works on a snapshot in any case. */
   @Override
   public void setTransactionIsolation(int level) throws SQLException {
     checkOpen();
-    if (level == TRANSACTION_SERIALIZABLE
-            || (isIsolation(level) && level != TRANSACTION_REPEATABLE_READ)
-        ? session.client().has(Ability.COMMITTEE)
-        : isIsolation(level)) {
+    if (level == TRANSACTION_SERIALIZABLE || isIsolation(level)) {
       if (level != isolation && session.isInTransaction() && level == TRANSACTION_SERIALIZABLE) {
         throw new SQLException(
             "A transaction that has begun cannot become serializable; commit or roll back first.",
@@ -373,11 +365,8 @@ final class LockstepConnection implements MemoryLobs, NoClientInfo {
               ? Isolation.SERIALIZABLE
               : level == ISOLATION ? Isolation.SNAPSHOT : Isolation.READ_COMMITTED);
       isolation = Math.max(level, TRANSACTION_READ_COMMITTED);
-    } else if (!isIsolation(level)) {
-      throw Refusal.because(
-          "Transactions work on snapshots (TRANSACTION_REPEATABLE_READ), which is not level "
-              + level
-              + "; write skew is possible.");
+    } else {
+      throw Refusal.because("There is no isolation level " + level + ".");
     }
   }
 

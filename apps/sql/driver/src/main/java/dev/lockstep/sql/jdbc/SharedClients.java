@@ -1,8 +1,6 @@
 package dev.lockstep.sql.jdbc;
 
 import dev.lockstep.sql.client.SqlClient;
-import dev.lockstep.sql.client.SqlClientSettings;
-import dev.lockstep.sql.client.SqlVariant;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -12,17 +10,14 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One client for each folder and variant, for as long as somebody uses it and a while longer: a
- * program that opens and closes connections one by one shall not build up links to all replicas
- * each time.
+ * One client for each folder, for as long as somebody uses it and a while longer: a program that
+ * opens and closes connections one by one shall not build up links to all replicas each time.
  */
 final class SharedClients {
   /** Opens a client of the group that a folder names. */
   interface Opener {
-    SqlClient open(Path clientFolder, SqlVariant variant) throws SQLException;
+    SqlClient open(Path clientFolder) throws SQLException;
   }
-
-  private record Key(Path clientFolder, SqlVariant variant) {}
 
   /** The use of a client. */
   interface Lease {
@@ -46,7 +41,7 @@ final class SharedClients {
 
   private final Opener opener;
   private final long lingerMillis;
-  private final Map<Key, Shared> clients = new HashMap<>();
+  private final Map<Path, Shared> clients = new HashMap<>();
   private final ScheduledThreadPoolExecutor closer;
 
   SharedClients(Opener opener, long lingerMillis) {
@@ -66,16 +61,14 @@ final class SharedClients {
   }
 
   static SharedClients ofGroups() {
-    return new SharedClients(
-        (folder, variant) -> SqlClient.open(folder, SqlClientSettings.defaults().with(variant)),
-        LINGER_MILLIS);
+    return new SharedClients(SqlClient::open, LINGER_MILLIS);
   }
 
-  synchronized Lease lease(Path folder, SqlVariant variant) throws SQLException {
-    Key key = new Key(folder.normalize(), variant);
+  synchronized Lease lease(Path folder) throws SQLException {
+    Path key = folder.normalize();
     Shared shared = clients.get(key);
     if (shared == null || shared.client.isOutdated()) {
-      shared = new Shared(opener.open(key.clientFolder, variant));
+      shared = new Shared(opener.open(key));
       clients.put(key, shared);
     }
     shared.users++;
@@ -104,14 +97,14 @@ final class SharedClients {
     };
   }
 
-  private void ended(Key key, Shared shared) {
+  private void ended(Path key, Shared shared) {
     if (--shared.users == 0) {
       shared.closing =
           closer.schedule(() -> close(key, shared), lingerMillis, TimeUnit.MILLISECONDS);
     }
   }
 
-  private void close(Key key, Shared shared) {
+  private void close(Path key, Shared shared) {
     synchronized (this) {
       if (shared.users > 0) {
         return;

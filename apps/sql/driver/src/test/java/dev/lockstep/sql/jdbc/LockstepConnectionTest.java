@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.sql.client.SqlSession;
-import dev.lockstep.sql.client.SqlVariant;
 import java.io.ByteArrayInputStream;
 import java.io.StringReader;
 import java.math.BigDecimal;
@@ -53,8 +52,7 @@ class LockstepConnectionTest {
   }
 
   private Connection connect() throws SQLException {
-    ConnectionUrl url =
-        new ConnectionUrl(URL, null, "test", SqlVariant.OPTIMISED, 5_000, false, null, false);
+    ConnectionUrl url = new ConnectionUrl(URL, null, "test", 5_000, false, null, false);
     return new LockstepConnection(client, url, closes::incrementAndGet);
   }
 
@@ -347,7 +345,7 @@ class LockstepConnectionTest {
     assertThat(meta.getConnection()).isSameAs(connection);
     assertThat(meta.getSQLKeywords()).isNotEmpty();
     assertThat(meta.supportsTransactionIsolationLevel(Connection.TRANSACTION_SERIALIZABLE))
-        .isFalse();
+        .isTrue();
     assertThat(meta.supportsTransactionIsolationLevel(Connection.TRANSACTION_REPEATABLE_READ))
         .isTrue();
     assertThat(meta.supportsResultSetType(ResultSet.TYPE_SCROLL_SENSITIVE)).isFalse();
@@ -368,13 +366,13 @@ class LockstepConnectionTest {
   }
 
   @Test
-  void isolationIsASnapshot() throws SQLException {
+  void isolationIsASnapshotAtFirst() throws SQLException {
     assertThat(connection.getTransactionIsolation())
         .isEqualTo(Connection.TRANSACTION_REPEATABLE_READ);
     connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
     assertThat(connection.getTransactionIsolation())
-        .isEqualTo(Connection.TRANSACTION_REPEATABLE_READ);
-    fails(() -> connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE), "0A000");
+        .isEqualTo(Connection.TRANSACTION_READ_COMMITTED);
+    fails(() -> connection.setTransactionIsolation(Connection.TRANSACTION_NONE), "0A000");
   }
 
   @Test

@@ -3,7 +3,6 @@ package dev.lockstep.sql.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.sql.client.SqlClient;
-import dev.lockstep.sql.client.SqlVariant;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,7 +17,7 @@ class SharedClientsTest {
 
   private SharedClients clients(long lingerMillis) {
     return new SharedClients(
-        (folder, variant) -> {
+        folder -> {
           PlainClient client = new PlainClient("shared" + opened.size());
           opened.add(client);
           return new ForwardingClient(client, closed::countDown);
@@ -29,42 +28,39 @@ class SharedClientsTest {
   @Test
   void connectionsOfOneFolderShareAClient() throws Exception {
     SharedClients clients = clients(60_000);
-    SharedClients.Lease one = clients.lease(Path.of("/a"), SqlVariant.OPTIMISED);
-    SharedClients.Lease two = clients.lease(Path.of("/b/../a"), SqlVariant.OPTIMISED);
-    SharedClients.Lease other = clients.lease(Path.of("/b"), SqlVariant.OPTIMISED);
+    SharedClients.Lease one = clients.lease(Path.of("/a"));
+    SharedClients.Lease two = clients.lease(Path.of("/b/../a"));
+    SharedClients.Lease other = clients.lease(Path.of("/b"));
     assertThat(one.client()).isSameAs(two.client()).isNotSameAs(other.client());
-    assertThat(clients.lease(Path.of("/a"), SqlVariant.STANDARD).client())
-        .isNotSameAs(one.client());
   }
 
   @Test
   void aClientOutlivesItsLastConnectionForAWhile() throws Exception {
     SharedClients clients = clients(60_000);
-    SharedClients.Lease one = clients.lease(Path.of("/a"), SqlVariant.OPTIMISED);
+    SharedClients.Lease one = clients.lease(Path.of("/a"));
     one.release();
-    assertThat(clients.lease(Path.of("/a"), SqlVariant.OPTIMISED).client()).isSameAs(one.client());
+    assertThat(clients.lease(Path.of("/a")).client()).isSameAs(one.client());
     assertThat(opened).hasSize(1);
   }
 
   @Test
   void thenItIsClosed() throws Exception {
     SharedClients clients = clients(1);
-    SharedClients.Lease one = clients.lease(Path.of("/a"), SqlVariant.OPTIMISED);
-    SharedClients.Lease two = clients.lease(Path.of("/a"), SqlVariant.OPTIMISED);
+    SharedClients.Lease one = clients.lease(Path.of("/a"));
+    SharedClients.Lease two = clients.lease(Path.of("/a"));
     one.release();
     one.release();
     assertThat(opened.get(0).closed).as("two is still there").isFalse();
     two.release();
     assertThat(closed.await(10, TimeUnit.SECONDS)).isTrue();
-    assertThat(clients.lease(Path.of("/a"), SqlVariant.OPTIMISED).client())
-        .isNotSameAs(one.client());
+    assertThat(clients.lease(Path.of("/a")).client()).isNotSameAs(one.client());
   }
 
   @Test
   void anOutdatedClientGetsNoNewConnection() throws Exception {
     SharedClients clients =
         new SharedClients(
-            (folder, variant) ->
+            folder ->
                 (SqlClient)
                     Proxy.newProxyInstance(
                         getClass().getClassLoader(),
@@ -72,7 +68,7 @@ class SharedClientsTest {
                         (self, method, given) ->
                             method.getName().equals("isOutdated") ? true : null),
             60_000);
-    SqlClient before = clients.lease(Path.of("/a"), SqlVariant.OPTIMISED).client();
-    assertThat(clients.lease(Path.of("/a"), SqlVariant.OPTIMISED).client()).isNotSameAs(before);
+    SqlClient before = clients.lease(Path.of("/a")).client();
+    assertThat(clients.lease(Path.of("/a")).client()).isNotSameAs(before);
   }
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
-/** Encodes the steps and results that version 2 of the SQL rules added. */
+/** Encodes {@link SqlStep.Checked} and its results. */
 @NullMarked
 final class CheckedCodec {
   static final int CHECKED_STEP = 32;

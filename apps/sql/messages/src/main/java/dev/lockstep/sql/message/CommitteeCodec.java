@@ -41,7 +41,7 @@ final class CommitteeCodec {
       MessageCodec.writeList(
           out.u8(3).i64(notified.after()), notified.notifications(), (to, each) -> each.write(to));
     } else if (message instanceof Request request) {
-      write(out.u8(request.header().followsVersion6() ? 6 : 4), request);
+      write(out.u8(6), request);
     } else if (message instanceof Reply reply) {
       SessionMessage.Answer answer = reply.answer();
       out.u8(reply.notes().moves().isEmpty() ? 5 : 7)
@@ -63,7 +63,11 @@ final class CommitteeCodec {
         .u8(header.isolation().ordinal())
         .flag(header.isReadOnly())
         .flag(header.isAlone());
-    out.i64(header.snapshot()).i64(header.timeMicros()).i64(header.seed()).i64(header.origin());
+    out.i64(header.snapshot())
+        .i64(header.timeMicros())
+        .i64(header.seed())
+        .i64(header.origin())
+        .flag(header.leavesSequences());
     out.i32(request.attempt()).i32(request.from().count()).bytes(request.from().digest());
     MessageCodec.writeList(out, request.from().savepoints(), ByteWriter::i32);
     if (request.work() instanceof Run run) {
@@ -92,7 +96,7 @@ final class CommitteeCodec {
           case 2 -> new Listen(in.i64());
           case 3 -> new Notified(in.i64(), MessageCodec.readList(in, 16, Notification::read));
           case 8 -> new Drain(in.i64(), in.i64());
-          case 4, 6 ->
+          case 6 ->
               new Request(
                   new Header(
                       in.i64(),
@@ -103,7 +107,7 @@ final class CommitteeCodec {
                       in.i64(),
                       in.i64(),
                       in.i64(),
-                      kind == 6),
+                      in.flag()),
                   in.i32(),
                   new Position(
                       in.i32(),

@@ -7,14 +7,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What goes between a session and one replica under {@link Ability#COMMITTEE}, on the connection of
- * {@link SessionMessage}s. docs/internals/sql-transactions.md explains the exchange.
+ * What goes between a session and one replica , on the connection of {@link SessionMessage}s.
+ * docs/internals/sql-transactions.md explains the exchange.
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 @NullMarked
 public sealed interface CommitteeMessage {
   /** Names the kind of message and its version. */
-  int FORMAT = 0x53;
+  int FORMAT = 0x63;
 
   /**
    * Asks for a {@link Report}. It also shows that the connection's transactions are still wanted.
@@ -52,8 +52,8 @@ public sealed interface CommitteeMessage {
    * @param snapshot the version at which a {@link SqlCommand.Pin} has taken its snapshot, or {@link
    *     #NO_SNAPSHOT}
    * @param origin see {@link Notification#origin}
-   * @param followsVersion6 whether its client prepares it before the commit, and orders its {@link
-   *     Notes#moves}
+   * @param leavesSequences whether its client orders its {@link Notes#moves}, which its effects
+   *     then leave out
    */
   record Header(
       long transaction,
@@ -64,7 +64,7 @@ public sealed interface CommitteeMessage {
       long timeMicros,
       long seed,
       long origin,
-      boolean followsVersion6) {
+      boolean leavesSequences) {
     public static final long NO_SNAPSHOT = -1;
 
     /** Whether all its statements read one snapshot of the order. */
@@ -160,9 +160,7 @@ public sealed interface CommitteeMessage {
     /** The replica is behind, or was disturbed. */
     AGAIN,
     /** Another transaction has the schema lease. */
-    LEASED,
-    /** No answer to a request. Only replicas of release 0.6 send it, when locks are lost. */
-    DISPLACED
+    LEASED
   }
 
   /**

@@ -6,9 +6,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queries with which a client reads a script of the database or its sequences. Replicas under
- * version 2 of the SQL rules answer them with rows of a {@link Part}'s name and a text. To older
- * replicas they are ordinary queries, whose answer has one column.
+ * The queries with which a client reads a script of the database or its sequences. Replicas answer
+ * them with rows of a {@link Part}'s name and a text.
  */
 @NullMarked
 public final class ExportRequest {
@@ -27,7 +26,7 @@ public final class ExportRequest {
     STATEMENT,
     /** The name and the column list of the table whose rows follow. */
     TABLE,
-    /** On PostgreSQL a line for COPY, on H2 a row for VALUES. */
+    /** A line for COPY. */
     ROW
   }
 

@@ -2,10 +2,7 @@ package dev.lockstep.sql.message;
 
 import org.jspecify.annotations.NullMarked;
 
-/**
- * What a transaction sees of others. All but the first need PostgreSQL and version 5 of the SQL
- * rules.
- */
+/** What a transaction sees of others. */
 @NullMarked
 public enum Isolation {
   /**

@@ -67,16 +67,6 @@ public sealed interface SessionMessage {
   record Voucher(long transaction, int attempt, byte[] digest, byte[] signature)
       implements SessionMessage {}
 
-  /**
-   * From a client of release 0.5, which asks the master to keep its rows. It is ignored.
-   *
-   * @param earlier its number on the last snapshot, or else its present one
-   */
-  record Reserve(long transaction, long earlier) implements SessionMessage {}
-
-  /** Ends a {@link Reserve}, and is ignored too. */
-  record Release(long transaction) implements SessionMessage {}
-
   /** Its bytes. */
   default byte[] encode() {
     ByteWriter out = new ByteWriter().u8(FORMAT);
@@ -101,10 +91,6 @@ public sealed interface SessionMessage {
     } else if (this instanceof Voucher voucher) {
       out.u8(7).i64(voucher.transaction).i32(voucher.attempt);
       out.bytes(voucher.digest).bytes(voucher.signature);
-    } else if (this instanceof Reserve reserve) {
-      out.u8(8).i64(reserve.transaction).i64(reserve.earlier);
-    } else if (this instanceof Release release) {
-      out.u8(9).i64(release.transaction);
     }
     return out.toByteArray();
   }
@@ -132,8 +118,7 @@ public sealed interface SessionMessage {
           case 5 -> new Digest(in.i64(), in.string(ValueCodec.VALUE_BYTES_MAX), in.bytes(256));
           case 6 -> new Vouch(in.i64(), in.i32(), in.i32());
           case 7 -> new Voucher(in.i64(), in.i32(), in.bytes(ResultHash.BYTES), in.bytes(256));
-          case 8 -> new Reserve(in.i64(), in.i64());
-          case 9 -> new Release(in.i64());
+
           default -> throw ValueCodec.malformed("There is no message " + kind);
         };
     in.end();

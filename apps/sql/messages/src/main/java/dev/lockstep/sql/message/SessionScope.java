@@ -10,9 +10,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The search path and the settings of a PostgreSQL session. Under version 4 of the SQL rules its
- * {@link #text} may stand wherever a command names a schema, so it is ordered, signed and replayed
- * with the statements.
+ * The search path and the settings of a PostgreSQL session. Its {@link #text} may stand wherever a
+ * command names a schema, so it is ordered, signed and replayed with the statements.
  *
  * @param settings by their names in lower case
  * @param asText whether results have PostgreSQL's own text for all but integers, truth values and

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * What the group orders. A transaction is named by its client and a number that the client drew at
@@ -14,9 +15,9 @@ import java.util.Map;
  */
 public sealed interface SqlCommand {
   /** Names the service and the version of its commands. */
-  int FORMAT = 0x51;
+  int FORMAT = 0x61;
 
-  /** The right to change the schema, and to switch the SQL rules. */
+  /** The right to change the schema. */
   String DEFINE = "define";
 
   /** Fixes the snapshot of a transaction that may change something. */
@@ -112,35 +113,6 @@ public sealed interface SqlCommand {
   }
 
   /**
-   * Asks whether the group follows version 2 of the SQL rules. The answer is {@link SqlReply.Done},
-   * or the failure with which every release answers an unknown command. Usually not ordered.
-   */
-  record Rules() implements SqlCommand {}
-
-  /**
-   * Switches the group to version 2 of the SQL rules.
-   *
-   * @param signatures by replica, over {@link SqlVoucher#upgrade}
-   */
-  record Upgrade(Map<Integer, byte[]> signatures) implements SqlCommand {
-    public Upgrade {
-      signatures = Map.copyOf(signatures);
-    }
-  }
-
-  /**
-   * Switches the group from version 2 to version 3 of the SQL rules. Without signatures it asks
-   * whether that has happened, and is answered like {@link Rules}.
-   *
-   * @param signatures by replica, over {@link SqlVoucher#upgradeTo3}
-   */
-  record UpgradeTo3(Map<Integer, byte[]> signatures) implements SqlCommand {
-    public UpgradeTo3 {
-      signatures = Map.copyOf(signatures);
-    }
-  }
-
-  /**
    * Asks whether a snapshot shows all that the earlier holders of an advisory lock have committed.
    * The answer is {@link SqlReply.Done}, or {@link SqlFailure#conflict}.
    *
@@ -148,27 +120,6 @@ public sealed interface SqlCommand {
    * @param version else the {@link SqlReply.ReadBegun#version} of a read-only transaction, or -1
    */
   record CheckLock(long key, long transaction, long version) implements SqlCommand {}
-
-  /**
-   * Switches the group from version 3 to version 4 of the SQL rules, or asks like {@link
-   * UpgradeTo3}.
-   *
-   * @param locale a digest of the locale that all databases have
-   * @param signatures by replica, over {@link SqlVoucher#upgradeTo4}
-   */
-  record UpgradeTo4(byte[] locale, Map<Integer, byte[]> signatures) implements SqlCommand {
-    public UpgradeTo4 {
-      signatures = Map.copyOf(signatures);
-    }
-  }
-
-  /**
-   * Rolls back a transaction, and begins another with its time and seed on a new snapshot.
-   *
-   * @param commit empty, or an encoded {@link Commit} of the earlier one. The new one then begins
-   *     only if that could have been committed here, so its reads were true and its locks have held
-   */
-  record Renew(long earlier, Begin begin, byte[] commit) implements SqlCommand {}
 
   /**
    * Something is done with the lease that gives one transaction the whole database.
@@ -180,8 +131,8 @@ public sealed interface SqlCommand {
     /** What is done. */
     public enum Action {
       /**
-       * Ends all transactions. If the holder's was open, the lease has its time and seed. Under
-       * {@link Ability#COMMITTEE} the bytes may give them.
+       * Ends all transactions. If the holder's was open, the lease has its time and seed. The bytes
+       * may give them.
        */
       TAKE,
       /** Shows that the holder is alive. The answer is {@link SqlReply.Deferred} if others wait. */
@@ -202,18 +153,6 @@ public sealed interface SqlCommand {
     /** For an action without bytes. */
     public Lease(Action action, long transaction, int index) {
       this(action, transaction, index, new byte[0]);
-    }
-  }
-
-  /**
-   * Switches the group from version 4 to version 5 of the SQL rules, or asks like {@link
-   * UpgradeTo3}.
-   *
-   * @param signatures by replica, over {@link SqlVoucher#upgradeTo5}
-   */
-  record UpgradeTo5(Map<Integer, byte[]> signatures) implements SqlCommand {
-    public UpgradeTo5 {
-      signatures = Map.copyOf(signatures);
     }
   }
 
@@ -257,14 +196,36 @@ public sealed interface SqlCommand {
   record SharedLock(Lock lock) implements SqlCommand {}
 
   /**
-   * Switches the group from version 5 to version 6 of the SQL rules, or asks like {@link
-   * UpgradeTo3}.
+   * Records the locale of all databases, unless the group has one. As a question it is answered
+   * with {@link SqlReply.Done} if it has.
    *
-   * @param signatures by replica, over {@link SqlVoucher#upgradeTo6}
+   * @param signatures by replica, over {@link SqlVoucher#locale}
    */
-  record UpgradeTo6(Map<Integer, byte[]> signatures) implements SqlCommand {
-    public UpgradeTo6 {
+  record RecordLocale(byte[] digest, Map<Integer, byte[]> signatures) implements SqlCommand {
+    /**
+     * The length of the direct query that a replica answers with its digest, followed by its
+     * signature.
+     */
+    public static final int QUERY_BYTES = 1;
+
+    public RecordLocale {
       signatures = Map.copyOf(signatures);
+    }
+  }
+
+  /**
+   * Moves the database of an earlier release into this one's PostgreSQL. The answer is {@link
+   * SqlReply.Done}, or a failure after which nothing has changed.
+   *
+   * @param replacements by the name of an object, the statements that make it
+   */
+  record Migrate(RecordLocale locale, Map<String, List<String>> replacements)
+      implements SqlCommand {
+    /** The SQLState of all other commands until then. */
+    public static final String PENDING = "55L01";
+
+    public Migrate {
+      replacements = new TreeMap<>(replacements);
     }
   }
 
@@ -281,51 +242,6 @@ public sealed interface SqlCommand {
   /** Within a lease, asks what it has drawn. The answer is {@link SqlReply.HasDrawn}. */
   record AskDrawn() implements SqlCommand {}
 
-  /** Whether it switches the group to its {@link #rulesVersion}. */
-  default boolean isUpgrade() {
-    return this instanceof Upgrade
-        || this instanceof UpgradeTo3
-        || this instanceof UpgradeTo4
-        || this instanceof UpgradeTo5
-        || this instanceof UpgradeTo6;
-  }
-
-  /** The first version of the SQL rules under which replicas can decode it. */
-  default int rulesVersion() {
-    if (this instanceof UpgradeTo6 || this instanceof MoveSequences || this instanceof AskDrawn) {
-      return 6;
-    } else if (this instanceof UpgradeTo5
-        || this instanceof Pin
-        || this instanceof Publish
-        || this instanceof Part
-        || this instanceof Replace
-        || this instanceof SharedLock) {
-      return 5;
-    }
-    return needsVersion4() ? 4 : needsVersion3() ? 3 : needsVersion2() ? 2 : 1;
-  }
-
-  /** Whether a replica that knows only versions 1 to 3 of the SQL rules cannot decode it. */
-  default boolean needsVersion4() {
-    return this instanceof UpgradeTo4 || this instanceof Renew || this instanceof Lease;
-  }
-
-  /** Whether a replica that knows only versions 1 and 2 of the SQL rules cannot decode it. */
-  default boolean needsVersion3() {
-    return this instanceof UpgradeTo3 || this instanceof CheckLock;
-  }
-
-  /** Whether a replica that knows only version 1 of the SQL rules cannot decode it. */
-  default boolean needsVersion2() {
-    if (this instanceof Commit commit) {
-      return !commit.written.isEmpty()
-          || commit.claims.stream().anyMatch(claim -> claim.step instanceof SqlStep.Checked);
-    }
-    return this instanceof Rules
-        || this instanceof Upgrade
-        || this instanceof ExecuteNow execute && execute.step instanceof SqlStep.Checked;
-  }
-
   /** Its bytes. */
   default byte[] encode() {
     ByteWriter out = new ByteWriter().u8(FORMAT);
@@ -338,18 +254,14 @@ public sealed interface SqlCommand {
       if (!commit.written.isEmpty()) {
         CheckedCodec.write(out, commit.written);
       }
-    } else if (this instanceof Rules) {
-      out.u8(33);
-    } else if (this instanceof Upgrade upgrade) {
-      writeSignatures(out.u8(34), upgrade.signatures);
-    } else if (this instanceof UpgradeTo3 upgrade) {
-      writeSignatures(out.u8(35), upgrade.signatures);
-    } else if (this instanceof UpgradeTo4 upgrade) {
-      writeSignatures(out.u8(37).bytes(upgrade.locale), upgrade.signatures);
-    } else if (this instanceof UpgradeTo5 upgrade) {
-      writeSignatures(out.u8(40), upgrade.signatures);
-    } else if (this instanceof UpgradeTo6 upgrade) {
-      writeSignatures(out.u8(46), upgrade.signatures);
+    } else if (this instanceof RecordLocale locale) {
+      writeSignatures(out.u8(33).bytes(locale.digest), locale.signatures);
+    } else if (this instanceof Migrate migrate) {
+      writeSignatures(out.u8(34).bytes(migrate.locale.digest), migrate.locale.signatures);
+      out.i32(migrate.replacements.size());
+      migrate.replacements.forEach(
+          (name, statements) ->
+              MessageCodec.writeList(out.text(name), statements, ByteWriter::text));
     } else if (this instanceof MoveSequences move) {
       SequenceMove.write(out.u8(47), move.moves);
     } else if (this instanceof AskDrawn) {
@@ -365,12 +277,7 @@ public sealed interface SqlCommand {
       out.u8(43).i32(replace.replica);
     } else if (this instanceof SharedLock shared) {
       out.u8(44).u8(shared.lock.action.ordinal()).i64(shared.lock.key).i64(shared.lock.holder);
-    } else if (this instanceof Renew renew) {
-      out.u8(38)
-          .i64(renew.earlier)
-          .i64(renew.begin.transaction)
-          .text(renew.begin.schema)
-          .bytes(renew.commit);
+
     } else if (this instanceof Lease lease) {
       out.u8(39)
           .u8(lease.action.ordinal())
@@ -435,24 +342,15 @@ public sealed interface SqlCommand {
           case 10 -> new Lock(action(Lock.Action.values(), in.u8()), in.i64(), in.i64());
           case 32 ->
               new Commit(in.i64(), Claims.read(in), signatures(in), CheckedCodec.readWritten(in));
-          case 33 -> new Rules();
-          case 34 -> new Upgrade(signatures(in));
-          case 35 -> new UpgradeTo3(signatures(in));
+          case 33 -> locale(in);
+          case 34 -> new Migrate(locale(in), replacements(in));
           case 36 -> new CheckLock(in.i64(), in.i64(), in.i64());
-          case 37 -> new UpgradeTo4(in.bytes(ResultHash.BYTES), signatures(in));
-          case 38 ->
-              new Renew(
-                  in.i64(),
-                  new Begin(in.i64(), MessageCodec.name(in)),
-                  in.bytes(Integer.MAX_VALUE));
           case 39 ->
               new Lease(
                   action(Lease.Action.values(), in.u8()),
                   in.i64(),
                   in.i32(),
                   in.bytes(Integer.MAX_VALUE));
-          case 40 -> new UpgradeTo5(signatures(in));
-          case 46 -> new UpgradeTo6(signatures(in));
           case 47 -> new MoveSequences(SequenceMove.read(in));
           case 48 -> new AskDrawn();
           case 41 -> new Pin(in.i64(), in.i32());
@@ -466,6 +364,20 @@ public sealed interface SqlCommand {
         };
     in.end();
     return command;
+  }
+
+  private static RecordLocale locale(ByteReader in) throws RefusedException {
+    return new RecordLocale(in.bytes(ResultHash.BYTES), signatures(in));
+  }
+
+  private static Map<String, List<String>> replacements(ByteReader in) throws RefusedException {
+    Map<String, List<String>> replacements = new TreeMap<>();
+    for (int i = in.count(8); i > 0; i--) {
+      replacements.put(
+          MessageCodec.name(in),
+          MessageCodec.readList(in, 4, from -> from.string(MessageCodec.SQL_BYTES_MAX)));
+    }
+    return replacements;
   }
 
   private static <A> A action(A[] all, int ordinal) throws RefusedException {

@@ -51,15 +51,10 @@ public record SqlFailure(String sqlState, int vendorCode, String message) {
         "the statement may take long, and no replicas vouch for it; try it first");
   }
 
-  /** Whether it is {@link #untried}. */
-  public boolean isUntried() {
-    return sqlState.equals("40001") && vendorCode == UNTRIED;
-  }
-
   /** The SQLState of a statement for which a replica has too little memory; others may have it. */
   public static final String OUT_OF_MEMORY = "53200";
 
-  /** The SQLState of a statement that only a {@linkplain Ability#COMMITTEE committee} can run. */
+  /** The SQLState of a statement that only a committee can run. */
   public static final String NEEDS_COMMITTEE = "0A005";
 
   /** Whether the transaction may come to the same if its steps are done again. */

@@ -32,8 +32,7 @@ public sealed interface SqlStep {
   }
 
   /**
-   * A statement or a batch of a client that compares written rows. Needs version 2 of the SQL
-   * rules.
+   * A statement or a batch of a client that compares written rows.
    *
    * @param step an {@link Execute} or a {@link Batch}
    * @param clockMicros the client's time, used by read-only transactions only

@@ -11,57 +11,11 @@ import java.util.UUID;
 public final class SqlVoucher {
   private static final String LABEL = "LOCKSTEP-SQL-VOUCHER";
 
-  /**
-   * The attempt of a {@link SessionMessage.Vouch} that asks a replica to sign {@link #upgrade}. No
-   * transaction has it, so a replica of an older release does not answer.
-   */
-  public static final int UPGRADE_ATTEMPT = Integer.MAX_VALUE;
-
-  /** The same for {@link #upgradeTo3}. */
-  public static final int UPGRADE_TO_3_ATTEMPT = Integer.MAX_VALUE - 1;
-
-  /** The same for {@link #upgradeTo4}. The voucher's digest is that of the replica's locale. */
-  public static final int UPGRADE_TO_4_ATTEMPT = Integer.MAX_VALUE - 2;
-
-  /** The same for {@link #upgradeTo5}. */
-  public static final int UPGRADE_TO_5_ATTEMPT = Integer.MAX_VALUE - 3;
-
-  /** The same for {@link #upgradeTo6}. */
-  public static final int UPGRADE_TO_6_ATTEMPT = Integer.MAX_VALUE - 4;
-
   private SqlVoucher() {}
 
-  /** What a replica signs to say that it can follow version 2 of the SQL rules. */
-  public static byte[] upgrade(byte[] cluster) {
-    return rules(cluster, 2);
-  }
-
-  /** The same for version 3. */
-  public static byte[] upgradeTo3(byte[] cluster) {
-    return rules(cluster, 3);
-  }
-
-  /** The same for version 4, with the digest of its database's locale. */
-  public static byte[] upgradeTo4(byte[] cluster, byte[] locale) {
-    return new ByteWriter()
-        .text("LOCKSTEP-SQL-LOCALE")
-        .bytes(rules(cluster, 4))
-        .bytes(locale)
-        .toByteArray();
-  }
-
-  /** The same for version 5. */
-  public static byte[] upgradeTo5(byte[] cluster) {
-    return rules(cluster, 5);
-  }
-
-  /** The same for version 6. */
-  public static byte[] upgradeTo6(byte[] cluster) {
-    return rules(cluster, 6);
-  }
-
-  private static byte[] rules(byte[] cluster, int version) {
-    return new ByteWriter().text("LOCKSTEP-SQL-RULES").bytes(cluster).i32(version).toByteArray();
+  /** What a replica signs to say that its database's locale has this digest. */
+  public static byte[] locale(byte[] cluster, byte[] digest) {
+    return new ByteWriter().text("LOCKSTEP-SQL-LOCALE").bytes(cluster).bytes(digest).toByteArray();
   }
 
   /** The digest of a voucher whose replica met a lock or a conflict, and so has no opinion. */

@@ -132,8 +132,6 @@ class MessagesTest {
             new SessionMessage.Confirm(4, 5, 6),
             new SessionMessage.Cancel(7),
             new SessionMessage.End(8),
-            new SessionMessage.Reserve(13, 14),
-            new SessionMessage.Release(15),
             new SessionMessage.Answer(
                 9, 1, 2, 3, new StepResult.Done(SqlResult.ofCount(4), Ordering.NONE)),
             new SessionMessage.Digest(10, "report", new byte[64]),

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
-/** The statements of one step with their analyses, under versions 2 and 3 of the SQL rules. */
+/** The statements of one step with their analyses. */
 @NullMarked
 record AnalyzedStep(List<SqlStatement> statements, List<Analysis> analyses, boolean batch) {
   /** Values that a step may get as parameters; clients reserve no more. */
@@ -93,7 +93,7 @@ record AnalyzedStep(List<SqlStatement> statements, List<Analysis> analyses, bool
     return analyses.stream().anyMatch(Analysis::writes);
   }
 
-  /** Whether it locks rows with {@code FOR UPDATE} or the like; false under version 2. */
+  /** Whether it locks rows with {@code FOR UPDATE} or the like. */
   boolean locks() {
     return analyses.stream().anyMatch(Analysis::locks);
   }

@@ -2,7 +2,6 @@ package dev.lockstep.sql.server;
 
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Snapshot;
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.TableInfo;
 import java.io.BufferedOutputStream;
@@ -17,7 +16,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -36,22 +34,8 @@ import org.slf4j.LoggerFactory;
 final class Base {
   private static final Logger LOG = LoggerFactory.getLogger(Base.class);
 
-  /**
-   * Has the version of the SQL rules before the state, and commands may have a number floor. It is
-   * written only if one has, or from version 6 of the rules on. An earlier format is one more than
-   * the version of the rules. Each version has a longer state than the one before, and from 2 on
-   * each command has its outcome.
-   */
-  private static final int FORMAT_WITH_FLOORS = 7;
-
-  /** Its state ends before the number of advisory locks. */
-  private static final int FORMAT_WITHOUT_LOCKS = 1;
-
-  /**
-   * Stands before a command with a number floor, where others have their length. Earlier releases
-   * refuse it, also in the files of {@link LoadedCheckpoint}, which have no format number.
-   */
-  private static final int FLOOR_FOLLOWS = -1;
+  /** The first four bytes of a checkpoint. Lower ones belong to an {@link EarlierDatabase}. */
+  static final int FORMAT = 7;
 
   /** Between two lines about work that takes long. */
   private static final long NEWS_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -71,14 +55,7 @@ final class Base {
    */
   record Executed(Entry entry, long outcome, int skipped) {}
 
-  /** The start of a checkpoint, with its version of the SQL rules. */
-  record Head(byte[] state, int version) {
-    int format() {
-      return version + 1;
-    }
-  }
-
-  private final Head head;
+  private final byte[] head;
   private final EngineTransaction transaction;
   private final List<TableInfo> tables;
 
@@ -100,7 +77,7 @@ final class Base {
    * @param head with the encoded state
    * @param transaction whose snapshot it is
    */
-  Base(Head head, EngineTransaction transaction, List<TableInfo> tables) {
+  Base(byte[] head, EngineTransaction transaction, List<TableInfo> tables) {
     this.head = head;
     this.transaction = transaction;
     this.tables = tables;
@@ -144,15 +121,9 @@ final class Base {
       @Override
       public void writeTo(OutputStream to) throws IOException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to, 1 << 16));
-        if (head.format() >= FORMAT_WITH_FLOORS
-            || entries.stream().anyMatch(each -> each.entry.context.batch().numberFloor() != 0)) {
-          out.writeInt(FORMAT_WITH_FLOORS);
-          out.writeInt(head.version);
-        } else {
-          out.writeInt(head.format());
-        }
-        out.writeInt(head.state.length);
-        out.write(head.state);
+        out.writeInt(FORMAT);
+        out.writeInt(head.length);
+        out.write(head);
         try {
           // One at a time: they share the connection.
           synchronized (transaction) {
@@ -165,7 +136,7 @@ final class Base {
         } catch (SQLException e) {
           throw new IOException("the database cannot be read: " + e.getMessage(), e);
         }
-        writeLog(out, entries, head.version >= 2);
+        writeLog(out, entries);
         out.flush();
       }
 
@@ -179,7 +150,7 @@ final class Base {
     };
   }
 
-  Head head() {
+  byte[] head() {
     return head;
   }
 
@@ -214,15 +185,12 @@ final class Base {
     return entries;
   }
 
-  static void writeLog(DataOutputStream out, List<Executed> entries, boolean version2)
-      throws IOException {
+  static void writeLog(DataOutputStream out, List<Executed> entries) throws IOException {
     out.writeInt(entries.size());
     for (Executed each : entries) {
       write(out, each.entry);
-      if (version2) {
-        out.writeLong(each.outcome);
-        out.writeInt(each.skipped);
-      }
+      out.writeLong(each.outcome);
+      out.writeInt(each.skipped);
     }
   }
 
@@ -283,10 +251,7 @@ final class Base {
 
   private static void write(DataOutputStream out, Entry entry) throws IOException {
     MessageContext context = entry.context;
-    if (context.batch().numberFloor() != 0) {
-      out.writeInt(FLOOR_FOLLOWS);
-      out.writeLong(context.batch().numberFloor());
-    }
+    out.writeLong(context.batch().numberFloor());
     out.writeInt(entry.command.length);
     out.write(entry.command);
     out.writeLong(context.client().getMostSignificantBits());
@@ -301,40 +266,26 @@ final class Base {
     out.writeLong(entry.seed);
   }
 
-  /** Where a state begins: the encoded common state, then the rows. */
-  static Head readHead(DataInputStream in) throws IOException {
+  /** Where a checkpoint begins: the encoded common state, then the rows. */
+  static byte[] readHead(DataInputStream in) throws IOException {
     int format = in.readInt();
-    if (format < FORMAT_WITHOUT_LOCKS || format > FORMAT_WITH_FLOORS) {
+    if (format != FORMAT) {
       throw new IOException(
-          "the state has the format "
-              + format
-              + ", but this release reads formats 1 to "
-              + FORMAT_WITH_FLOORS);
-    }
-    int version = format == FORMAT_WITH_FLOORS ? in.readInt() : Math.max(1, format - 1);
-    if (version < 1 || version > Ability.LATEST_VERSION) {
-      throw new IOException("the state has the unknown version " + version + " of the SQL rules");
+          "the state has the format " + format + ", but this release reads formats 1 to " + FORMAT);
     }
     int length = in.readInt();
     if (length < 0 || length > 1 << 30) {
       throw new IOException("the state is impossibly long");
     }
-    byte[] state = in.readNBytes(length);
-    return new Head(
-        format == FORMAT_WITHOUT_LOCKS ? Arrays.copyOf(state, state.length + Integer.BYTES) : state,
-        version);
+    return in.readNBytes(length);
   }
 
-  static List<Executed> readLog(DataInputStream in, boolean version2) throws IOException {
+  static List<Executed> readLog(DataInputStream in) throws IOException {
     int count = in.readInt();
     List<Executed> log = new ArrayList<>();
     for (int i = 0; i < count; i++) {
+      long floor = in.readLong();
       int length = in.readInt();
-      long floor = 0;
-      if (length == FLOOR_FOLLOWS) {
-        floor = in.readLong();
-        length = in.readInt();
-      }
       if (length < 0 || length > 1 << 28) {
         throw new IOException("a command of the state is impossibly long");
       }
@@ -349,8 +300,7 @@ final class Base {
               .withNumberFloor(floor);
       MessageContext context = new MessageContext(batch, client, session, sequence, position);
       Entry entry = new Entry(command, context, in.readLong());
-      log.add(
-          version2 ? new Executed(entry, in.readLong(), in.readInt()) : new Executed(entry, 0, -1));
+      log.add(new Executed(entry, in.readLong(), in.readInt()));
     }
     return log;
   }

@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.server.engine.Engine;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +10,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Bases {
   /**
-   * Under version 3 of the SQL rules, the rows after which a base ends. Until then the engine keeps
-   * their old versions, and every start writes them again.
+   * The rows after which a base ends. Until then the engine keeps their old versions, and every
+   * start writes them again.
    */
   static final long ROWS_MAX = 100_000;
 
@@ -42,18 +41,13 @@ final class Bases {
   }
 
   private static Base of(Database database, ReplicatedState state) {
-    if (database.has(Ability.COMMITTEE)) {
-      database
-          .history()
-          .condense(
-              database.tables().stream()
-                  .map(table -> database.workspaces().root(table.qualified()))
-                  .collect(Collectors.toSet()));
-    }
-    return new Base(
-        new Base.Head(state.encode(), state.rulesVersion()),
-        database.begin("", Engine.Patience.SHORT),
-        database.tables());
+    database
+        .history()
+        .condense(
+            database.tables().stream()
+                .map(table -> database.workspaces().root(table.qualified()))
+                .collect(Collectors.toSet()));
+    return new Base(state.encode(), database.begin("", Engine.Patience.SHORT), database.tables());
   }
 
   Base current() {
@@ -82,10 +76,10 @@ final class Bases {
 
   /** Begins the next one when much has happened, at a moment without open transactions. */
   void renewIfDue(ReplicatedState state, long nowMicros) {
-    if (state.grantOrNull() != null) {
+    if (state.grant != null) {
       return;
     }
-    long rows = database.has(Ability.BOUNDED_BASES) ? current.rows() : 0;
+    long rows = current.rows();
     if (!draining && (current.logBytes() > settings.baseBytesMax() || rows > ROWS_MAX)) {
       draining = true;
       drainUntilMicros = nowMicros + settings.drainMicros();

@@ -20,7 +20,7 @@ final class CommandNeeds {
   /** Any change can read too. */
   private static final List<Need> WRITING = List.of(Need.all(Need.WRITE), Need.all(Need.READ));
 
-  private static final List<Need> DEFINING =
+  static final List<Need> DEFINING =
       List.of(Need.all(SqlCommand.DEFINE), Need.all(Need.WRITE), Need.all(Need.READ));
 
   private CommandNeeds() {}
@@ -41,9 +41,9 @@ final class CommandNeeds {
   }
 
   private static List<Need> of(SqlCommand command) {
-    if (command.isUpgrade()) {
-      return isSigned(command) ? DEFINING : List.of();
-    } else if (command instanceof SqlCommand.Rules || command instanceof SqlCommand.Properties) {
+    if (command instanceof SqlCommand.RecordLocale || command instanceof SqlCommand.Migrate) {
+      return DEFINING;
+    } else if (command instanceof SqlCommand.Properties) {
       return List.of();
     } else if (command instanceof SqlCommand.ExecuteNow now) {
       if (now.step().statements().stream().anyMatch(each -> Grammar.isDefinition(each.sql()))) {
@@ -58,14 +58,5 @@ final class CommandNeeds {
             || command instanceof SqlCommand.Verify
         ? READING
         : WRITING;
-  }
-
-  /** Without signatures, an upgrade only asks whether it has happened. */
-  private static boolean isSigned(SqlCommand upgrade) {
-    return !((upgrade instanceof SqlCommand.Upgrade to2 && to2.signatures().isEmpty())
-        || (upgrade instanceof SqlCommand.UpgradeTo3 to3 && to3.signatures().isEmpty())
-        || (upgrade instanceof SqlCommand.UpgradeTo4 to4 && to4.signatures().isEmpty())
-        || (upgrade instanceof SqlCommand.UpgradeTo5 to5 && to5.signatures().isEmpty())
-        || (upgrade instanceof SqlCommand.UpgradeTo6 to6 && to6.signatures().isEmpty()));
   }
 }

@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
@@ -67,7 +66,6 @@ final class Commit {
   private final boolean vouched;
   private final boolean overtaken;
   private Effect effect = Effect.NONE;
-  private boolean rehearses;
 
   /**
    * @param vouched whether f+1 replicas have signed that the steps come to what is claimed
@@ -83,7 +81,7 @@ final class Commit {
     this.database = database;
     this.speculation = speculation;
     this.transaction = transaction;
-    this.vouched = vouched && database.has(Ability.RECORDED_ROWS);
+    this.vouched = vouched;
     this.overtaken = overtaken;
     claims = command.claims();
     agreed = new AgreedRows(database, command);
@@ -94,20 +92,13 @@ final class Commit {
     return effect;
   }
 
-  /** Finds out all that {@link #carryOut} does but for deferred constraints, and rolls back. */
-  Verdict rehearse() {
-    rehearses = true;
-    return carryOut();
-  }
-
   /**
    * A certificate's rows were updated on some replicas, and removed and inserted on others. Their
    * engines may find other faults in a transaction that began before, or one in a step that is
    * undone. So all such faults are conflicts.
    */
   Verdict carryOut() {
-    if (!database.has(Ability.COMMITTEE)
-        || !database.history().hasPublishedSince(transaction.beginning().version())) {
+    if (!database.history().hasPublishedSince(transaction.beginning().version())) {
       return verdict();
     }
     if (IntStream.range(0, claims.size()).anyMatch(i -> Weights.isUndone(claims, i))) {
@@ -123,20 +114,14 @@ final class Commit {
       transaction.rollback();
       return Verdict.FALSE;
     }
-    if (database.has(Ability.COMMITTEE)) {
-      Set<String> tables =
-          agreed
-              .tables()
-              .map(database.workspaces()::root)
-              .collect(Collectors.toCollection(HashSet::new));
-      transaction.locks().forEach(lock -> tables.add(lock.table()));
-      speculation.workspaces().host().overlaps().open(tables);
-    }
+    Set<String> tables =
+        agreed
+            .tables()
+            .map(database.workspaces()::root)
+            .collect(Collectors.toCollection(HashSet::new));
+    transaction.locks().forEach(lock -> tables.add(lock.table()));
+    speculation.workspaces().host().overlaps().open(tables);
     TransactionRun run = transaction.continuedOrNull(claims);
-    if (run == null && rehearses) {
-      // The master has also done the step that failed. That is no reason to stop all others.
-      run = rewoundOrNull(transaction.beginning().transaction());
-    }
     if (run != null && (run.isUnguarded() || !agreed.isEmpty())) {
       run = agreed.needExclusiveAccess(run.transaction()) ? null : rewoundOrNull(run.transaction());
     }
@@ -171,16 +156,11 @@ final class Commit {
     if (database.locks().conflicts(run.runner().locks(), transaction.beginning().version())) {
       run.transaction().rollback();
       return Verdict.CONFLICT;
-    } else if (rehearses) {
-      run.transaction().rollback();
-      return Verdict.UNCHANGED;
     }
     try {
       run.transaction().commit();
       effect = Effect.of(run.runner());
-      if (database.has(Ability.RECORDED_ROWS)) {
-        database.sequences().set(run.runner().ownSequences());
-      }
+      database.sequences().set(run.runner().ownSequences());
       return run.hasChanged() ? Verdict.CHANGED : Verdict.UNCHANGED;
     } catch (SQLException e) {
       return afterFailedCommit(e);
@@ -277,9 +257,6 @@ final class Commit {
 
   /** Checks deferred constraints; returns why the transaction fails, if it does. */
   private Verdict finishOrNull(TransactionRun run) throws TransactionRun.Disturbed {
-    if (rehearses) {
-      return null;
-    }
     SqlFailure late = run.finish();
     if (late != null) {
       return late.isConflict() ? Verdict.CONFLICT : Verdict.VIOLATED;

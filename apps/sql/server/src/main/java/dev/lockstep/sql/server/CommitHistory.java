@@ -13,14 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What the order remembers of commits, to check certificates against them. Two transactions with
- * one tenure have met in the engine of a correct replica, so only the locks of other tenures count
- * here. Part of the replicated state. The service thread writes; any thread reads.
+ * What the order remembers of commits, to check certificates against them. Part of the replicated
+ * state. The service thread writes; any thread reads.
  */
 @NullMarked
 final class CommitHistory {
@@ -46,13 +44,6 @@ final class CommitHistory {
       return new Last(later, itsTenure, foreignTo(itsTenure));
     }
 
-    /** Stands for the commits of both. */
-    Last and(Last more) {
-      return more.version > version
-          ? more.and(this)
-          : new Last(version, tenure, Math.max(other, more.foreignTo(tenure)));
-    }
-
     long foreignTo(long own) {
       return own != Endorsement.NO_TENURE && own == tenure ? other : version;
     }
@@ -66,11 +57,10 @@ final class CommitHistory {
     }
   }
 
-  private final Map<RowLock, Last> locks = new HashMap<>();
-  private Last any = Last.NEVER;
+  /** By lock, the version after the commit of its last holder. */
+  private final Map<RowLock, Long> locks = new HashMap<>();
 
-  /** By table, the version after its last definition. */
-  private final Map<String, Long> defined = new TreeMap<>();
+  private Last any = Last.NEVER;
 
   /** By table, the version after the last serializable transaction that wrote it. */
   private final Map<String, Long> serialized = new TreeMap<>();
@@ -85,7 +75,7 @@ final class CommitHistory {
     any = any.then(version, tenure);
     for (RowLock lock : held) {
       for (RowLock each : List.of(lock, lock.on(SOME))) {
-        locks.put(each, locks.getOrDefault(each, Last.NEVER).then(version, tenure));
+        locks.put(each, version);
       }
     }
   }
@@ -98,9 +88,8 @@ final class CommitHistory {
     tables.forEach(table -> serialized.put(table, version));
   }
 
-  synchronized void addDefinition(Set<String> tables, long version) {
+  synchronized void addDefinition(long version) {
     redefined = version;
-    tables.forEach(table -> defined.put(table, version));
   }
 
   synchronized boolean hasPublishedSince(long version) {
@@ -116,41 +105,17 @@ final class CommitHistory {
     return any.foreignTo(tenure) > version;
   }
 
-  /**
-   * Whether a commit may have passed the locks of an effect, or changed the definition of its
-   * tables. It misses some locks, and serves only version 5 of the SQL rules.
-   */
-  synchronized boolean conflicts(StatementEffect effect, long tenure) {
-    return effect.usedTables().stream()
-            .anyMatch(table -> defined.getOrDefault(table, 0L) > effect.version())
-        || missesEarlierHolder(effect)
-        || (effect.keepsWritersOut() && hasForeignSince(effect.version(), tenure))
-        || anyLater(
-            effect,
-            (one, other) -> one.conflictsWith(other) || (one == RowLock.Mode.WRITE && other == one),
-            tenure);
-  }
-
   /** See {@link StatementEffect#showsEarlierHolders}. */
   synchronized boolean missesEarlierHolder(StatementEffect effect) {
-    return effect.showsEarlierHolders()
-        && anyLater(effect, RowLock.Mode::conflictsWith, Endorsement.NO_TENURE);
-  }
-
-  private boolean anyLater(
-      StatementEffect effect, BiPredicate<RowLock.Mode, RowLock.Mode> conflict, long tenure) {
-    if (!hasForeignSince(effect.version(), tenure)) {
+    if (!effect.showsEarlierHolders() || any.version <= effect.version()) {
       return false;
     }
     for (RowLock lock : effect.changes().locks()) {
       for (RowLock.Mode mode : MODES) {
         RowLock whole = new RowLock(lock.table(), RowLock.WHOLE, mode);
-        if (conflict.test(mode, lock.mode())
+        if (mode.conflictsWith(lock.mode())
             && Stream.of(whole, whole.on(lock.key() == RowLock.WHOLE ? SOME : lock.key()))
-                .anyMatch(
-                    each ->
-                        locks.getOrDefault(each, Last.NEVER).foreignTo(tenure)
-                            > effect.version())) {
+                .anyMatch(each -> locks.getOrDefault(each, 0L) > effect.version())) {
           return true;
         }
       }
@@ -174,20 +139,20 @@ final class CommitHistory {
    */
   synchronized void condense(Set<String> tables) {
     locks.keySet().removeIf(lock -> !tables.contains(lock.table()));
-    List<Map.Entry<RowLock, Last>> old =
+    List<Map.Entry<RowLock, Long>> old =
         locks.entrySet().stream()
             .filter(each -> each.getKey().key() != SOME && each.getKey().key() != RowLock.WHOLE)
             .map(each -> Map.entry(each.getKey(), each.getValue()))
             .sorted(
-                Comparator.<Map.Entry<RowLock, Last>>comparingLong(each -> -each.getValue().version)
+                Comparator.<Map.Entry<RowLock, Long>>comparingLong(each -> -each.getValue())
                     .thenComparing(Map.Entry::getKey, ORDER))
             .skip(RECENT_MAX)
             .toList();
-    for (Map.Entry<RowLock, Last> each : old) {
+    for (Map.Entry<RowLock, Long> each : old) {
       locks.remove(each.getKey());
-      locks.merge(each.getKey().on(RowLock.WHOLE), each.getValue(), Last::and);
+      locks.merge(each.getKey().on(RowLock.WHOLE), each.getValue(), Math::max);
     }
-    defined.keySet().retainAll(tables);
+
     serialized.keySet().retainAll(tables);
   }
 
@@ -198,29 +163,23 @@ final class CommitHistory {
         .sorted(Map.Entry.comparingByKey(ORDER))
         .forEach(
             each ->
-                each.getValue()
-                    .write(
-                        out.text(each.getKey().table())
-                            .i64(each.getKey().key())
-                            .u8(each.getKey().mode().ordinal())));
+                out.text(each.getKey().table())
+                    .i64(each.getKey().key())
+                    .u8(each.getKey().mode().ordinal())
+                    .i64(each.getValue()));
     any.write(out);
-    for (Map<String, Long> versions : List.of(defined, serialized)) {
-      out.i32(versions.size());
-      versions.forEach((table, version) -> out.text(table).i64(version));
-    }
+    out.i32(serialized.size());
+    serialized.forEach((table, version) -> out.text(table).i64(version));
     out.i64(redefined).i64(published);
   }
 
   synchronized void read(ByteReader in) throws RefusedException {
-    for (int i = in.count(3 * Long.BYTES); i > 0; i--) {
-      locks.put(
-          new RowLock(in.string(NAME_BYTES_MAX), in.i64(), in.constant(MODES)), Last.read(in));
+    for (int i = in.count(2 * Long.BYTES); i > 0; i--) {
+      locks.put(new RowLock(in.string(NAME_BYTES_MAX), in.i64(), in.constant(MODES)), in.i64());
     }
     any = Last.read(in);
-    for (Map<String, Long> versions : List.of(defined, serialized)) {
-      for (int i = in.count(Long.BYTES); i > 0; i--) {
-        versions.put(in.string(NAME_BYTES_MAX), in.i64());
-      }
+    for (int i = in.count(Long.BYTES); i > 0; i--) {
+      serialized.put(in.string(NAME_BYTES_MAX), in.i64());
     }
     redefined = in.i64();
     published = in.i64();

@@ -1,26 +1,19 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.message.SqlParameter;
-import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.determinism.Analyzer;
-import dev.lockstep.sql.server.determinism.Definitions;
-import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
-import dev.lockstep.sql.server.determinism.StatementPolicy;
 import dev.lockstep.sql.server.engine.DatabaseLocale;
 import dev.lockstep.sql.server.engine.DatabaseSchema;
-import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.PostgresWorkspaces;
 import dev.lockstep.sql.server.engine.Resolution;
 import dev.lockstep.sql.server.engine.TableInfo;
-import dev.lockstep.sql.server.version1.Planner;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
@@ -29,16 +22,12 @@ import java.util.concurrent.locks.ReentrantLock;
 /** An engine together with the plans of its statements. Safe for any number of threads. */
 final class Database implements Analyzer.Source {
   private final Engine engine;
-  private final Planner planner;
   private volatile List<TableInfo> tables = List.of();
   private volatile Set<String> schemas = Set.of();
 
-  // Null under version 1 of the SQL rules.
-  private volatile Sequences sequences;
   private volatile Analyzer analyzer;
   private volatile ReplicatedState state;
 
-  private volatile int rulesVersion = 1;
   private volatile DatabaseLocale locale = DatabaseLocale.C;
   private final LockHistory locks = new LockHistory();
   private final RecentNotifications notifications = new RecentNotifications();
@@ -48,7 +37,6 @@ final class Database implements Analyzer.Source {
 
   Database(Engine engine) {
     this.engine = engine;
-    planner = new Planner(engine.dialect(), this);
   }
 
   Engine engine() {
@@ -65,59 +53,10 @@ final class Database implements Analyzer.Source {
     try {
       tables = engine.tables();
       schemas = engine.schemas();
-      analyzer =
-          sequences == null
-              ? null
-              : new Analyzer(engine.dialect(), engine.controlOrNull(), tables, this, rulesVersion);
+      analyzer = new Analyzer(engine.control(), tables, this);
     } catch (SQLException e) {
       throw new DatabaseBroken("the tables cannot be listed", e);
     }
-    planner.forget();
-  }
-
-  /** Follows version 2 of the SQL rules from now on. No transaction is open. */
-  void followVersion2(
-      Sequences positions, ReplicatedState replicated, List<EngineControl.Change> earlier)
-      throws SQLException {
-    state = replicated;
-    engine.controlOrNull().install(earlier);
-    sequences = positions;
-    rulesVersion = 2;
-    refresh();
-  }
-
-  /** Follows version 3 from now on, after version 2. No transaction is open. */
-  void followVersion3() throws SQLException {
-    engine.controlOrNull().installVersion3();
-    rulesVersion = 3;
-    refresh();
-  }
-
-  /** Follows version 4 from now on, after version 3. No transaction is open. */
-  void followVersion4() throws SQLException {
-    engine.controlOrNull().installVersion4();
-    rulesVersion = 4;
-    refresh();
-  }
-
-  /** Follows version 5 from now on, after version 4. No transaction is open. */
-  void followVersion5() throws SQLException {
-    engine.controlOrNull().installVersion5();
-    rulesVersion = 5;
-    refresh();
-  }
-
-  /** Follows version 6 from now on, after version 5. */
-  void followVersion6() {
-    rulesVersion = 6;
-  }
-
-  boolean has(Ability ability) {
-    return ability.isIn(rulesVersion, engine.dialect() == Dialect.POSTGRESQL);
-  }
-
-  int rulesVersion() {
-    return rulesVersion;
   }
 
   DatabaseLocale locale() {
@@ -128,14 +67,22 @@ final class Database implements Analyzer.Source {
     this.locale = locale;
   }
 
-  /** The engine has rolled back to an earlier state under the same rules. */
+  /** Empties the engine for a state. No transaction is open. */
+  void clear(ReplicatedState next) throws SQLException {
+    engine.clear();
+    returnTo(next);
+  }
+
+  /** The engine has rolled back to an earlier state. */
   void returnTo(ReplicatedState earlier) {
     state = earlier;
-    sequences = earlier.version2OrNull.sequences;
     refresh();
   }
 
-  /** Empty before version 3. */
+  Sequences sequences() {
+    return state.sequences;
+  }
+
   LockHistory locks() {
     return locks;
   }
@@ -144,74 +91,25 @@ final class Database implements Analyzer.Source {
     return notifications;
   }
 
-  /** Only with {@link Ability#COMMITTEE}, as is the next. */
   CommitHistory history() {
-    return state.version5OrNull.history;
+    return state.history;
   }
 
   PostgresWorkspaces workspaces() {
-    return engine.controlOrNull().workspaces();
+    return engine.control().workspaces();
   }
 
-  /** Only under version 2, as are the next two. */
   Analyzer analyzer() {
     return analyzer;
   }
 
-  Sequences sequences() {
-    return sequences;
-  }
-
-  /** Under version 2. A transaction may read its definitions, which change only between them. */
+  /** A transaction may read its definitions, which change only between them. */
   ReplicatedState state() {
     return state;
   }
 
   ReentrantLock sequenceLock() {
     return sequenceLock;
-  }
-
-  /** The text of a failure, for a reply. Under version 1 it stays as older releases have it. */
-  String messageOf(SQLException failure) {
-    return has(Ability.RECORDED_ROWS)
-        ? OriginalNames.message(failure)
-        : String.valueOf(failure.getMessage());
-  }
-
-  Planner planner() {
-    return planner;
-  }
-
-  /** By version 1 of the SQL rules. */
-  Plan plan(String schema, String sql) throws RefusedSql {
-    return planner.plan(schema, sql);
-  }
-
-  /**
-   * Makes the tables of a state, without rows. It may be forged: it is taken up before others have
-   * vouched for it.
-   *
-   * @throws RefusedSql for what no client could have defined
-   */
-  void defineAnew(List<ReplicatedState.Definition> definitions) throws SQLException, RefusedSql {
-    rulesVersion = 1;
-    sequences = null;
-    engine.clear();
-    for (ReplicatedState.Definition each : definitions) {
-      if (Definitions.hasQuery(each.sql())) {
-        refresh();
-      }
-      Plan plan = plan(each.schema(), each.sql());
-      if (plan.kind() != StatementPolicy.Kind.DEFINE) {
-        throw Refusals.of("0A000", "one of its definitions is none");
-      }
-      engine.define(each.schema(), Definitions.withoutRows(plan.sql()));
-    }
-    refresh();
-  }
-
-  void checkValues(SqlStatement statement) throws RefusedSql {
-    planner.checkValues(statement.sql(), statement.parameters());
   }
 
   EngineTransaction begin(String schema, Engine.Patience patience) {
@@ -226,7 +124,7 @@ final class Database implements Analyzer.Source {
   boolean hasSchema(String schema) {
     try {
       return SessionScope.isOne(schema)
-          ? has(Ability.SESSION_SCOPES) && SessionScope.parse(schema).text().equals(schema)
+          ? SessionScope.parse(schema).text().equals(schema)
           : schema.isEmpty() || schemas.contains(schema);
     } catch (IllegalArgumentException e) {
       return false;
@@ -245,7 +143,7 @@ final class Database implements Analyzer.Source {
     if (SessionScope.isOne(schema) && hasSchema(schema)) {
       for (String each : SessionScope.parse(schema).path()) {
         TableInfo found = findOrNull(each, name);
-        if (found != null || engine.controlOrNull().isView(DatabaseSchema.name(each, name))) {
+        if (found != null || engine.control().isView(DatabaseSchema.name(each, name))) {
           return found;
         }
       }
@@ -259,25 +157,11 @@ final class Database implements Analyzer.Source {
   }
 
   @Override
-  public int resultColumns(String schema, String sql) throws RefusedSql {
-    return columns(schema, sql).size();
-  }
-
-  @Override
   public EngineControl.FunctionKind function(String name) {
     try {
-      return engine.controlOrNull().function(name);
+      return engine.control().function(name);
     } catch (SQLException e) {
       throw new DatabaseBroken("a function cannot be looked up", e);
-    }
-  }
-
-  @Override
-  public List<SqlColumn> columnsOrNull(String schema, String sql) throws RefusedSql {
-    try {
-      return describe(schema, sql);
-    } catch (SQLException e) {
-      return null;
     }
   }
 
@@ -298,33 +182,18 @@ final class Database implements Analyzer.Source {
     }
   }
 
-  /** Of a statement's result; none for a change. */
-  List<SqlColumn> columns(String schema, String sql) throws RefusedSql {
-    try {
-      return describe(schema, sql);
-    } catch (SQLException e) {
-      throw Refusals.byEngine(e);
-    }
-  }
-
-  /**
-   * @throws SQLException only if every replica rejects the statement, because analyses are cached
-   *     and decide how logged commands are executed
-   * @throws RefusedSql if H2 is refused memory, which happens ahead of the order
-   */
-  private List<SqlColumn> describe(String schema, String sql) throws SQLException, RefusedSql {
+  @Override
+  public List<SqlColumn> columnsOrNull(String schema, String sql) {
     EngineTransaction transaction = begin(schema, Engine.Patience.LONG); // VACUUM may hold a table
     try {
       var columns = transaction.describe(sql).columnsOrNull();
       return columns == null ? List.of() : columns;
     } catch (SQLException e) {
-      Engine.FailureKind kind = engine.kindOf(e);
-      if (kind == Engine.FailureKind.STATEMENT) {
-        throw e;
-      } else if (kind == Engine.FailureKind.EXHAUSTED && engine.dialect() == Dialect.H2) {
-        throw Refusals.byEngine(e);
+      // Analyses are cached and decide how logged commands are executed, so all replicas must fail.
+      if (engine.kindOf(e) != Engine.FailureKind.STATEMENT) {
+        throw new DatabaseBroken("a statement cannot be described", e);
       }
-      throw new DatabaseBroken("a statement cannot be described", e);
+      return null;
     } finally {
       transaction.rollback();
     }

@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.PostgresEngine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +32,7 @@ public record DatabaseFile(String url) {
   }
 
   /** The engine there. */
-  public Engine engine() {
+  public PostgresEngine engine() {
     return new PostgresEngine(url, null, null);
   }
 }

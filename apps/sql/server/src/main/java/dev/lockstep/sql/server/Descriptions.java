@@ -1,10 +1,8 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.server.determinism.Analysis;
-import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import java.sql.SQLException;
@@ -18,22 +16,16 @@ final class Descriptions {
   static SqlDescription of(
       Database database, EngineTransaction transaction, String schema, String sql)
       throws SQLException, RefusedSql {
-    if (database.has(Ability.RECORDED_ROWS)) {
-      Analysis analysis = database.analyzer().analyze(schema, sql);
-      Map<String, String> settings = SessionScope.settingsOf(schema);
-      if (!settings.isEmpty()) {
-        transaction.control().useSettings(settings);
-      }
-      SqlDescription plain = transaction.describe(analysis.plain().sql());
-      return plain.columnsOrNull() == null
-          ? plain
-          : new SqlDescription(
-              OriginalNames.restore(
-                  plain.columnsOrNull(), analysis, database.engine().controlOrNull()),
-              plain.parameters());
+    Analysis analysis = database.analyzer().analyze(schema, sql);
+    Map<String, String> settings = SessionScope.settingsOf(schema);
+    if (!settings.isEmpty()) {
+      transaction.control().useSettings(settings);
     }
-    Plan plan = database.plan(schema, sql);
-    SqlDescription all = transaction.describe(plan.sql());
-    return new SqlDescription(all.columnsOrNull(), plan.givenOf(all.parameters()));
+    SqlDescription plain = transaction.describe(analysis.plain().sql());
+    return plain.columnsOrNull() == null
+        ? plain
+        : new SqlDescription(
+            OriginalNames.restore(plain.columnsOrNull(), analysis, database.engine().control()),
+            plain.parameters());
   }
 }

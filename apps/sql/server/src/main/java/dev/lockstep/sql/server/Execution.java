@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.Ordering;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlParameter;
@@ -42,7 +41,6 @@ final class Execution {
   private static final Pattern PLAIN_KEY =
       Pattern.compile(
           "smallint|integer|bigint|text|uuid|date|(numeric|character( varying)?)(\\(.*\\))?");
-  private static final Plan.Circumstances UNUSED = new Plan.Circumstances(0, 0);
 
   private final Database database;
   private final EngineTransaction transaction;
@@ -71,7 +69,7 @@ final class Execution {
 
   /** The locks that {@link Locking} has found; without those of rows that were recorded. */
   Set<RowLock> locks() {
-    if (settings.isEmpty() || !database.engine().controlOrNull().affectsRows(settings)) {
+    if (settings.isEmpty() || !database.engine().control().affectsRows(settings)) {
       return locks;
     }
     // Under other settings, another session may have another text for the same key.
@@ -97,7 +95,7 @@ final class Execution {
     if (!settings.isEmpty()) {
       transaction.control().useSettings(settings);
     }
-    if (database.has(Ability.SESSION_SCOPES) && step.has(Trait.CODE)) {
+    if (step.has(Trait.CODE)) {
       transaction.control().planFunctionsFor(comment);
     }
   }
@@ -164,9 +162,7 @@ final class Execution {
           || first.locking().query() != null) {
         return false;
       }
-      values.add(
-          plan.bind(
-              each.parameters(), ids == null ? List.of() : split.get(values.size()), UNUSED, 0));
+      values.add(plan.bind(each.parameters(), ids == null ? List.of() : split.get(values.size())));
     }
     if (step.has(Trait.CODE)) {
       transaction.control().planFunctionsFor(comment);
@@ -252,7 +248,7 @@ final class Execution {
           || each.parameters().size() != plan.given()) {
         return null;
       }
-      values.add(plan.bind(each.parameters(), ids.get(i), UNUSED, 0));
+      values.add(plan.bind(each.parameters(), ids.get(i)));
     }
     List<Object[]> returned = new ArrayList<>();
     long[] counts =
@@ -286,7 +282,7 @@ final class Execution {
     }
     SqlResult result =
         transaction.executeForChecksum(
-            analysis.checksumSql() + comment, plan.bind(statement.parameters(), ids, UNUSED, 0));
+            analysis.checksumSql() + comment, plan.bind(statement.parameters(), ids));
     if (!result.isQuery()) {
       return counted(result.updateCount());
     }
@@ -304,7 +300,7 @@ final class Execution {
     Locking locking = step.analyses().get(index).locking();
     SqlResult result =
         transaction.execute(
-            sql + comment, plan.bind(statement.parameters(), ids, UNUSED, 0), 0, statement.keys());
+            sql + comment, plan.bind(statement.parameters(), ids), 0, statement.keys());
     SqlRows rows = result.isQuery() ? result.rowsOrNull() : result.keysOrNull();
     rows.rows().forEach(row -> checksum += ((Number) row[row.length - 1]).longValue());
     SqlRows own = withoutHidden(rows, locking, 1);
@@ -339,13 +335,9 @@ final class Execution {
     }
   }
 
-  /**
-   * H2 returns the key itself, PostgreSQL its text or an array of texts. Null stands for no row.
-   */
+  /** The value is the key's text, or an array of texts. Null stands for no row. */
   private void addKey(RowLock lock, @Nullable Object value) {
-    if (value instanceof Long key) {
-      locks.add(lock.on(key));
-    } else if (value instanceof String text) {
+    if (value instanceof String text) {
       locks.add(lock.on(RowLock.keyOf(text)));
     } else if (value instanceof Object[] texts) {
       Arrays.stream(texts).forEach(text -> addKey(lock, text));
@@ -365,7 +357,7 @@ final class Execution {
     SqlResult result =
         transaction.execute(
             (query == null ? plan.sql() : query) + comment + then,
-            plan.bind(statement.parameters(), ids, UNUSED, 0),
+            plan.bind(statement.parameters(), ids),
             query == null ? statement.maxRows() : 0,
             statement.keys());
     if (!result.isQuery()) {
@@ -379,7 +371,7 @@ final class Execution {
 
   private StepResult.Done shown(int index, Plan plan, SqlRows found) {
     SqlRows rows =
-        OriginalNames.restore(found, step.analyses().get(index), database.engine().controlOrNull());
+        OriginalNames.restore(found, step.analyses().get(index), database.engine().control());
     return new StepResult.Done(SqlResult.ofRows(rows), plan.ordering(rows.columns()));
   }
 }

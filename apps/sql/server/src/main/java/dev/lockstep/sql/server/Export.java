@@ -91,7 +91,7 @@ final class Export {
   }
 
   private List<String> positions(Map<String, SequenceState> states) {
-    return ScriptSource.positions(database.engine().dialect(), states);
+    return ScriptSource.positions(states);
   }
 
   private void fill(List<Object[]> page) throws SQLException, RefusedSql {
@@ -121,17 +121,12 @@ final class Export {
   }
 
   private ScriptSource begin() throws SQLException {
-    ScriptSource begun = ScriptSource.of(database.engine().dialect(), transaction);
-    ReplicatedState state = database.state();
-    List<ReplicatedState.Definition> all = state.definitions();
-    int older = all.size() - state.version2OrNull.definitions.size();
+    ScriptSource begun = ScriptSource.of(transaction);
     String schema = "";
-    for (int i = 0; i < all.size(); i++) {
-      if (i >= older) {
-        before.addAll(positions(state.version2OrNull.definitions.get(i - older).positions()));
-      }
-      schema = use(all.get(i).schema(), schema);
-      before.add(database.engine().controlOrNull().withoutOwnFunctions(all.get(i).sql()));
+    for (Definition each : database.state().definitions()) {
+      before.addAll(positions(each.positions()));
+      schema = use(each.schema(), schema);
+      before.add(database.engine().control().withoutOwnFunctions(each.sql()));
     }
     use("", schema);
     for (ScriptSource.Suspension each : begun.suspensions()) {
@@ -144,8 +139,7 @@ final class Export {
   }
 
   private String use(String wanted, String current) {
-    Dialect dialect = database.engine().dialect();
-    String schema = wanted.isEmpty() ? dialect.defaultSchema() : wanted;
+    String schema = wanted.isEmpty() ? Dialect.DEFAULT_SCHEMA : wanted;
     Map<String, String> settings = SessionScope.settingsOf(schema);
     Map<String, String> earlier = SessionScope.settingsOf(current);
     for (String name :
@@ -159,9 +153,7 @@ final class Export {
     List<String> path =
         SessionScope.isOne(schema) ? SessionScope.parse(schema).path() : List.of(schema);
     if (!path.isEmpty() && !SessionScope.namesOf(schema).equals(SessionScope.namesOf(current))) {
-      before.add(
-          (dialect == Dialect.H2 ? "SET SCHEMA " : "SET search_path TO ")
-              + LockTargets.list("", path));
+      before.add("SET search_path TO " + LockTargets.list("", path));
     }
     return schema;
   }

@@ -17,6 +17,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record Footprint(SortedMap<String, Footprint.Change> changes) {
 
+  /** Of a definition whose objects are not known, and which therefore is never forgotten. */
+  static final Footprint LASTING = new Footprint(new TreeMap<>(Map.of("", new Change(true, true))));
+
   private static final int NAME_BYTES_MAX = 1 << 16;
 
   /** Whether an object was there before the definition, and whether it is after it. */

@@ -23,7 +23,7 @@ final class Immediate {
 
   private final Database database;
   private final Speculation speculation;
-  private final Numbers numbers;
+  private final Sequences numbers;
   private final String schema;
   private final Plan.Circumstances circumstances;
   private boolean changed;
@@ -32,7 +32,7 @@ final class Immediate {
   Immediate(
       Database database,
       Speculation speculation,
-      Numbers numbers,
+      Sequences numbers,
       String schema,
       Plan.Circumstances circumstances) {
     this.database = database;
@@ -81,7 +81,7 @@ final class Immediate {
       TransactionRun run =
           new TransactionRun(
               database, transaction, schema, circumstances, TransactionRun.Role.ORDERED);
-      run.runner().allowLockEscalation();
+
       StepResult result = run.next(step, this::draw);
       SqlFailure late = result.failureOrNull() == null ? run.finish() : null;
       result = late == null ? result : new StepResult.Failed(late);

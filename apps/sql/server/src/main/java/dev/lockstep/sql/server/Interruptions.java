@@ -14,7 +14,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * What the last transactions that the group has interrupted need to give the same results again:
- * their time, their seed, and the values that a lease has drawn. Part of the {@link Version4State}.
+ * their time, their seed, and the values that a lease has drawn. Part of the {@link
+ * ReplicatedState}.
  */
 @NullMarked
 final class Interruptions {

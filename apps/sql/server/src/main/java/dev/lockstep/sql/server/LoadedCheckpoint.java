@@ -5,7 +5,6 @@ import dev.lockstep.crypto.DurableMove;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
-import dev.lockstep.sql.server.engine.Dialect;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -73,18 +72,21 @@ final class LoadedCheckpoint implements AutoCloseable {
     }
   }
 
-  /** Before each command. A replica that has loaded nothing begins with the empty database. */
-  synchronized void beginIfNew(Supplier<Snapshot> empty) {
+  /**
+   * Before each command. A replica that has loaded nothing begins with its empty or migrated
+   * database.
+   */
+  synchronized void beginIfNew(long position, Supplier<Snapshot> first) {
     if (!isBegun) {
       isBegun = true;
       quietly(
           () -> {
-            try (Snapshot snapshot = empty.get();
+            try (Snapshot snapshot = first.get();
                 OutputStream copy = Files.newOutputStream(incoming())) {
               snapshot.writeTo(copy);
             }
-            continueAt(0);
-            keep(incoming(), 0);
+            continueAt(position);
+            keep(incoming(), position);
           });
     }
   }
@@ -101,7 +103,7 @@ final class LoadedCheckpoint implements AutoCloseable {
           byte[] bytes = encoded.toByteArray();
           out.writeShort(bytes.length);
           out.write(bytes);
-          Base.writeLog(out, List.of(command), true);
+          Base.writeLog(out, List.of(command));
         });
   }
 
@@ -170,17 +172,16 @@ final class LoadedCheckpoint implements AutoCloseable {
    * Loads a checkpoint, or else makes the same state from the kept one. Returns whether it has
    * loaded.
    */
-  synchronized boolean restore(InputStream content, OrderedCommands into, Members members)
-      throws IOException {
+  synchronized boolean restore(InputStream content, OrderedCommands into) throws IOException {
     isBegun = true;
     tried = -1;
     close();
     try (CopyingInput in = new CopyingInput(content, incoming())) {
       try {
-        into.restore(new DataInputStream(new BufferedInputStream(in, 1 << 16)), members);
+        into.restore(new DataInputStream(new BufferedInputStream(in, 1 << 16)));
       } catch (IOException failure) {
         try {
-          rebuild(in.finish(), into, members);
+          rebuild(in.finish(), into);
         } catch (IOException | RefusedException | UnreproducibleException e) {
           failure.addSuppressed(e);
           throw failure;
@@ -205,11 +206,10 @@ final class LoadedCheckpoint implements AutoCloseable {
     return new DataInputStream(new BufferedInputStream(Files.newInputStream(path), 1 << 16));
   }
 
-  private void rebuild(Path wanted, OrderedCommands into, Members members)
-      throws IOException, RefusedException {
+  private void rebuild(Path wanted, OrderedCommands into) throws IOException, RefusedException {
     long target;
     try (DataInputStream in = open(wanted)) {
-      target = ReplicatedState.decode(Base.readHead(in), Dialect.POSTGRESQL).commands;
+      target = ReplicatedState.decode(Base.readHead(in)).commands;
       Dump.skip(in);
       target += in.readInt();
     }
@@ -219,7 +219,7 @@ final class LoadedCheckpoint implements AutoCloseable {
             folder.resolve(
                 Objects.requireNonNullElse(positions(CHECKPOINT).floor(target), 0L)
                     + CHECKPOINT))) {
-      into.restore(in, members);
+      into.restore(in);
     }
     for (long at = into.state().commands; at < target; ) {
       long end = Math.min(target, Objects.requireNonNullElse(starts.higher(at), target));
@@ -227,7 +227,7 @@ final class LoadedCheckpoint implements AutoCloseable {
       try (DataInputStream in = open(folder.resolve(at + COMMANDS))) {
         for (; at < end; at++) {
           Members then = Members.read(new ByteReader(in.readNBytes(in.readUnsignedShort())));
-          Base.readLog(in, true).forEach(each -> into.order(each, then, true));
+          Base.readLog(in).forEach(each -> into.order(each, then, true));
         }
       }
     }

@@ -27,54 +27,44 @@ final class Mastership {
 
   private final ReplicatedState state;
   private final int self;
-  private final int replicas;
 
-  Mastership(ReplicatedState state, int self, int replicas) {
+  Mastership(ReplicatedState state, int self) {
     this.state = state;
     this.self = self;
-    this.replicas = replicas;
   }
 
   int master() {
-    Members members = state.membersOrNull();
-    return members == null
-        ? (int) Math.floorMod(state.epoch, (long) replicas)
-        : members.master(state.epoch);
+    return state.members.master(state.epoch);
   }
 
-  /**
-   * The members change. A master that stays a member stays the master, which older drivers know.
-   */
+  /** The members change. A master that stays a member stays the master. */
   void follow(Members members) {
     int master = master();
-    state.version3OrNull.members = members;
+    state.members = members;
     while (members.keys().containsKey(master) && master() != master) {
       state.epoch++;
     }
   }
 
-  /** Where the order stands, with {@link Ability#COMMITTEE}. */
+  /** Where the order stands. */
   Standing standing(long nowMicros) {
-    Version5State version5 = state.version5OrNull;
-    List<Integer> order = new ArrayList<>(state.membersOrNull().keys().keySet());
+    List<Integer> order = new ArrayList<>(state.members.keys().keySet());
     Collections.rotate(order, -order.indexOf(master()));
-    order.subList(1, order.size()).sort(Comparator.comparingInt(version5.benched::indexOf));
+    order.subList(1, order.size()).sort(Comparator.comparingInt(state.benched::indexOf));
     return new Standing(
-        state.version, nowMicros, version5.notified, state.epoch + version5.benchings, order);
+        state.version, nowMicros, state.notified, state.epoch + state.benchings, order);
   }
 
   /** A client wants a committee without a replica. */
   void replace(int replica, UUID client, long now) {
     int place = standing(now).replicas().indexOf(replica);
     if (place >= 0
-        && place <= state.membersOrNull().faults()
+        && place <= state.members.faults()
         && believes(client, now, COMPLAINT_DOUBLINGS_MAX)) {
-      Version5State version5 = state.version5OrNull;
-      int successor = standing(now).replicas().get(Math.min(1, state.membersOrNull().size() - 1));
-      version5.benched.removeIf(
-          each -> each == replica || !state.membersOrNull().keys().containsKey(each));
-      version5.benched.add(replica);
-      version5.benchings++;
+      int successor = standing(now).replicas().get(Math.min(1, state.members.size() - 1));
+      state.benched.removeIf(each -> each == replica || !state.members.keys().containsKey(each));
+      state.benched.add(replica);
+      state.benchings++;
       // The next in the committee holds the same locks.
       while (place == 0 && master() != successor) {
         state.epoch++;

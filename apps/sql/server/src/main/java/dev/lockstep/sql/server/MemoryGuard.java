@@ -2,7 +2,6 @@ package dev.lockstep.sql.server;
 
 import com.sun.management.GarbageCollectionNotificationInfo;
 import com.sun.management.ThreadMXBean;
-import dev.lockstep.sql.server.engine.AllocationMeter;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -15,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import javax.management.ListenerNotFoundException;
 import javax.management.Notification;
@@ -27,9 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Ends statements before they fill the memory of the process. When little of it is free after a
- * garbage collection, or would be after an allocation of H2, the statements that have taken most
- * since they began are ended. Only for what is done ahead of the order: there one replica may fail
- * to do what others can.
+ * garbage collection, the statements that have taken most since they began are ended. Only for what
+ * is done ahead of the order: there one replica may fail to do what others can.
  *
  * <p>Safe for any number of threads.
  */
@@ -67,12 +64,10 @@ final class MemoryGuard implements NotificationListener, AutoCloseable {
    * @param before what its thread had allocated when it began, in bytes
    * @param end ends it
    * @param ended whether it was told to end
-   * @param wanted the bytes that it last asked for, and may not have allocated yet
    */
-  private record Running(
-      long thread, long before, Runnable end, AtomicBoolean ended, AtomicLong wanted) {
+  private record Running(long thread, long before, Runnable end, AtomicBoolean ended) {
     long taken() {
-      return THREADS.getThreadAllocatedBytes(thread) - before + wanted.get();
+      return THREADS.getThreadAllocatedBytes(thread) - before;
     }
   }
 
@@ -92,52 +87,18 @@ final class MemoryGuard implements NotificationListener, AutoCloseable {
   void begin(Runnable end) {
     long thread = Thread.currentThread().getId();
     long before = THREADS.getThreadAllocatedBytes(thread);
-    Running statement = new Running(thread, before, end, new AtomicBoolean(), new AtomicLong());
+    Running statement = new Running(thread, before, end, new AtomicBoolean());
     running.put(thread, statement);
-    AllocationMeter.limit(bytes -> grants(statement, bytes));
   }
 
   /** The calling thread has done its statement. */
   void end() {
     running.remove(Thread.currentThread().getId());
-    AllocationMeter.limit(null);
   }
 
-  /** Called on the statement's thread, which fails by itself if it is refused. */
-  private synchronized boolean grants(Running statement, long bytes) {
-    if (statement.ended.get()) {
-      return false;
-    }
-    if (bytes < STILL_SCARCE) {
-      statement.wanted.set(bytes);
-      if (isPlenty()
-          || !greediest().contains(statement)
-          || usedAfterCollection() + wantedByAll() < STILL_SCARCE) {
-        return true;
-      }
-    }
-    statement.wanted.set(0);
-    statement.ended.set(true);
-    LOG.warn(
-        "a statement takes too much memory: it wants {} MB more, with {} MB in use",
-        bytes >> 20,
-        usedNow() >> 20);
-    return false;
-  }
-
-  private boolean isPlenty() {
-    long used = OLD.map(pool -> pool.getUsage().getUsed()).orElseGet(MemoryGuard::usedNow);
-    return used + wantedByAll() < SCARCE;
-  }
-
-  /** Statements wait in {@link #grants} meanwhile, so that their new garbage is not counted. */
   private synchronized long usedAfterCollection() {
-    AllocationMeter.collectGarbage();
+    System.gc();
     return usedNow();
-  }
-
-  private long wantedByAll() {
-    return running.values().stream().mapToLong(each -> each.wanted.get()).sum();
   }
 
   @Override

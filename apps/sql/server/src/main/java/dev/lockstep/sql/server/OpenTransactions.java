@@ -81,7 +81,8 @@ final class OpenTransactions {
 
   /** Rolls all back for a reason of the group's, after which their clients may begin again. */
   void interruptAll(ReplicatedState state) {
-    open.forEach((key, each) -> state.interrupt(key, each.transaction.beginning().circumstances()));
+    open.forEach(
+        (key, each) -> state.interruptions.add(key, each.transaction.beginning().circumstances()));
     abandonAll();
   }
 

@@ -4,7 +4,6 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Need;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.RefusedException;
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.Endorsement;
 import dev.lockstep.sql.message.SqlCommand;
@@ -18,10 +17,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -51,39 +48,40 @@ final class OrderedCommands {
   private static final long AHEAD_MICROS_MAX = 60_000_000;
 
   private final int self;
-  private final int replicas;
   private final Database database;
   private final Speculation speculation;
   private final Verification verification;
   private final Outcomes outcomes;
   private final Host host;
   private final OpenTransactions open;
-  private final CommandDecoder decoder;
   private final Questions questions;
   private final Bases bases;
-  private ReplicatedState state = new ReplicatedState();
+  private ReplicatedState state;
   private @Nullable SchemaLease lease;
   private long nowMicros;
 
   OrderedCommands(
       int self,
-      int replicas,
+      Members founders,
       Speculation speculation,
       SqlSettings settings,
       Verification verification,
       Outcomes outcomes,
-      Host host) {
+      Host host)
+      throws SQLException {
     this.self = self;
-    this.replicas = replicas;
+
     this.speculation = speculation;
     this.verification = verification;
     this.outcomes = outcomes;
     this.host = host;
     database = speculation.database();
     open = new OpenTransactions(speculation, settings);
-    decoder = new CommandDecoder(verification);
+    state = new ReplicatedState(founders);
+    database.clear(state);
     questions = new Questions(database, speculation, open);
     bases = new Bases(database, open, settings, state);
+    resume();
   }
 
   ReplicatedState state() {
@@ -94,8 +92,8 @@ final class OrderedCommands {
     return CommandNeeds.of(command, lease);
   }
 
-  SqlReply ask(byte[] query, UUID client, Members members) throws RefusedException {
-    return questions.answer(decoder.decode(query, Long.MAX_VALUE, state, members), client, state);
+  SqlReply ask(byte[] query, UUID client) throws RefusedException {
+    return questions.answer(SqlCommand.decode(query), client, state);
   }
 
   /**
@@ -114,33 +112,23 @@ final class OrderedCommands {
 
   /** Lets committees' statements go on, on the state as it is now. */
   private void resume() {
-    speculation
-        .workspaces()
-        .resume(
-            database.has(Ability.COMMITTEE) && state.version5OrNull != null
-                ? mastership().standing(nowMicros)
-                : null,
-            lease);
+    speculation.workspaces().resume(mastership().standing(nowMicros), lease);
   }
 
   private SqlReply carryOut(Base.Executed earlier, Members members, boolean replaying) {
     Base.Entry entry = earlier.entry();
     Outcomes.Name name = Outcomes.Name.of(state.commands + 1, entry);
     long now = entry.context().timestampMicros();
-    if (state.version2OrNull != null) {
-      state.version2OrNull.sequences.enter(entry.context().batch().numberFloor());
-    }
+    state.sequences.enter(entry.context().batch().numberFloor());
     try {
-      SqlCommand command =
-          decoder.decode(entry.command(), entry.context().instance(), state, members);
-      boolean follows =
-          database.has(Ability.CHANGING_MEMBERS) && !members.equals(state.membersOrNull());
+      SqlCommand command = SqlCommand.decode(entry.command());
+      boolean follows = !members.equals(state.members);
       if (lease != null && SchemaLease.holdsBack(command)) {
         if (!lease.noticesWaiter(now)) {
           return SchemaLease.refusal(command);
         }
         follows = false; // without the lease it might be a question, which no log holds
-      } else if (command instanceof SqlCommand.Pin pin && database.has(Ability.COMMITTEE)) {
+      } else if (command instanceof SqlCommand.Pin pin) {
         return transactions()
             .pin(
                 new TransactionKey(entry.context().client(), pin.transaction()),
@@ -169,13 +157,9 @@ final class OrderedCommands {
       Long expected = remembered ? outcomes.begin(name) : null;
       Transactions transactions = transactions();
       open.expire(now);
-      if (state.version5OrNull != null) {
-        state.version5OrNull.parts.expire(now);
-      }
+      state.parts.expire(now);
       SqlReply reply =
-          outcomes.isSkipped(name)
-              ? skip(command, entry)
-              : execute(transactions, command, entry, members);
+          outcomes.isSkipped(name) ? skip(command, entry) : execute(transactions, command, entry);
       if (command instanceof SqlCommand.ExecuteNow || command instanceof Lease) {
         speculation.workspaces().endDrain();
       }
@@ -219,15 +203,14 @@ final class OrderedCommands {
   }
 
   private Mastership mastership() {
-    return new Mastership(state, self, replicas);
+    return new Mastership(state, self);
   }
 
   private Transactions transactions() {
     return new Transactions(speculation, verification, open, bases, state, mastership(), lease);
   }
 
-  private SqlReply execute(
-      Transactions transactions, SqlCommand command, Base.Entry entry, Members members) {
+  private SqlReply execute(Transactions transactions, SqlCommand command, Base.Entry entry) {
     long now = entry.context().timestampMicros();
     UUID client = entry.context().client();
     Plan.Circumstances circumstances = new Plan.Circumstances(now, entry.seed());
@@ -236,7 +219,7 @@ final class OrderedCommands {
         LOG.warn(
             "replica {}: a transaction of client {} has kept others waiting, and is rolled back",
             self,
-            state.grantOrNull().holder().client());
+            state.grant.holder().client());
         endLease(Lease.Action.YIELD, now);
       }
       return SchemaLease.refusal(command);
@@ -246,20 +229,10 @@ final class OrderedCommands {
       return use.action() == Lease.Action.TAKE
           ? grant(new TransactionKey(client, use.transaction()), circumstances, use.bytes())
           : useLease(transactions, use, entry.context());
-    } else if (command instanceof SqlCommand.Part part && database.has(Ability.COMMITTEE)) {
+    } else if (command instanceof SqlCommand.Part part) {
       return transactions.publish(part, entry.context());
-    } else if (command instanceof SqlCommand.Renew renew) {
-      return transactions.renew(renew, entry.context(), circumstances);
-    } else if (command instanceof SqlCommand.Upgrade) {
-      return upgrade(2, changes -> changes.upgrade(now));
-    } else if (command instanceof SqlCommand.UpgradeTo3) {
-      return upgrade(3, changes -> changes.upgradeTo3(members));
-    } else if (command instanceof SqlCommand.UpgradeTo4 upgrade) {
-      return upgrade(4, changes -> changes.upgradeTo4(upgrade.locale()));
-    } else if (command instanceof SqlCommand.UpgradeTo5) {
-      return upgrade(5, SchemaChanges::upgradeTo5);
-    } else if (command instanceof SqlCommand.UpgradeTo6) {
-      return lease != null ? new SqlReply.Deferred() : upgrade(6, SchemaChanges::upgradeTo6);
+    } else if (command instanceof SqlCommand.RecordLocale locale) {
+      return record(locale, entry.context().instance());
     } else if (command instanceof SqlCommand.SharedLock shared) {
       return state.locks.executeShared(
           client, shared.lock(), now, key -> database.locks().release(key, state.version));
@@ -274,13 +247,13 @@ final class OrderedCommands {
     return transact(transactions, command, entry.context(), circumstances);
   }
 
-  private SqlReply upgrade(int version, Consumer<SchemaChanges> change) {
-    transactions().endAll();
-    speculation.abandonSpared();
-    change.accept(new SchemaChanges(database, state));
-    bases.begin(state);
-    LOG.info(
-        "replica {}: the group follows version {} of the SQL rules from now on", self, version);
+  /** From now on a replica with another locale stops. */
+  private SqlReply record(SqlCommand.RecordLocale locale, long instance) {
+    if (!verification.isCommon(locale, state.members, instance)) {
+      return Verification.NO_COMMON_LOCALE;
+    }
+    state.locale = locale.digest();
+    state.requireLocale(database.locale());
     return new SqlReply.Done();
   }
 
@@ -291,10 +264,7 @@ final class OrderedCommands {
       MessageContext context,
       Plan.Circumstances circumstances) {
     UUID client = context.client();
-    if (command.rulesVersion() >= 5
-        && (!database.has(Ability.COMMITTEE) || command.rulesVersion() > database.rulesVersion())) {
-      return NO_PART_OF_LEASE;
-    } else if (command instanceof SqlCommand.Publish publish) {
+    if (command instanceof SqlCommand.Publish publish) {
       return transactions.publish(publish, context);
     } else if (command instanceof SqlCommand.Pin pin) {
       return transactions.pin(
@@ -338,25 +308,20 @@ final class OrderedCommands {
    * @param wanted the time and the seed that the holder asks for, or nothing
    */
   private SqlReply grant(TransactionKey holder, Plan.Circumstances present, byte[] wanted) {
-    if (!database.has(Ability.SCHEMA_LEASE)) {
-      return SqlReply.Failed.of("0A000", "only PostgreSQL changes its schema in transactions");
-    } else if (SchemaLease.isPausedAt(
-        present.timestampMicros(), state.version4OrNull.nextGrantMicros)) {
+    if (SchemaLease.isPausedAt(present.timestampMicros(), state.nextGrantMicros)) {
       return new SqlReply.Deferred();
     }
     Plan.Circumstances circumstances = transactions().takeOver(holder, present);
-    if (database.has(Ability.COMMITTEE) && wanted.length == 2 * Long.BYTES) {
+    if (wanted.length == 2 * Long.BYTES) {
       ByteBuffer given = ByteBuffer.wrap(wanted);
       circumstances =
           new Plan.Circumstances(
               Math.max(0, Math.min(given.getLong(), present.timestampMicros() + AHEAD_MICROS_MAX)),
               given.getLong());
     }
-    state.version4OrNull.grant = new Version4State.Grant(holder, circumstances);
-    state.version4OrNull.interruptions.returnDrawn(holder, database.sequences());
-    if (database.has(Ability.COMMITTEE)) {
-      speculation.spareReads();
-    }
+    state.grant = new ReplicatedState.Grant(holder, circumstances);
+    state.interruptions.returnDrawn(holder, database.sequences());
+    speculation.spareReads();
     transactions().endAll();
     bases.begin(state);
     lease = new SchemaLease(database, state);
@@ -369,8 +334,7 @@ final class OrderedCommands {
     if (held == null
         || !held.isHeldBy(new TransactionKey(context.client(), command.transaction()))) {
       return SchemaLease.LOST;
-    } else if (bases.current().logBytes()
-        > SchemaLease.BYTES_MAX + (database.has(Ability.COMMITTEE) ? Certificate.BYTES_MAX : 0)) {
+    } else if (bases.current().logBytes() > SchemaLease.BYTES_MAX + (Certificate.BYTES_MAX)) {
       endLease(Lease.Action.ROLL_BACK, now);
       return SqlReply.Failed.of(
           "54000",
@@ -420,12 +384,10 @@ final class OrderedCommands {
     lease = null;
     SqlReply reply = ending.end(action, now);
     speculation.resumeReads();
-    if (database.has(Ability.COMMITTEE)) {
-      // Its statements may have been endorsed under definitions that are undone now.
-      database.history().add(Set.of(), ++state.version, Endorsement.NO_TENURE);
-      database.history().addDefinition(Set.of(), state.version);
-      transactions().send(ending.notifications());
-    }
+    // Its statements may have been endorsed under definitions that are undone now.
+    database.history().add(Set.of(), ++state.version, Endorsement.NO_TENURE);
+    database.history().addDefinition(state.version);
+    transactions().send(ending.notifications());
     bases.renew(state);
     return reply;
   }
@@ -451,10 +413,10 @@ final class OrderedCommands {
     if (lease != null && !base.isCopied()) {
       try {
         drop();
-        state = ReplicatedState.decode(base.head(), database.engine().dialect());
+        state = ReplicatedState.decode(base.head());
         database.returnTo(state);
         database.locks().begin(state.version);
-        replay(base.copyAndRewind(folder.get()), state.membersOrNull());
+        replay(base.copyAndRewind(folder.get()), state.members);
         speculation.disownAll();
         resume();
       } catch (IOException | RefusedException | SQLException e) {
@@ -464,18 +426,30 @@ final class OrderedCommands {
     return base.snapshot();
   }
 
-  /** Takes up what a snapshot wrote. The members count only before version 3 of the rules. */
-  void restore(DataInputStream in, Members members) throws IOException {
+  /** Leaves the engine to others, and serves no session, until another state is taken up. */
+  void suspend() {
+    drop();
+    transactions().endAll();
+    speculation.workspaces().resume(null, null);
+  }
+
+  /** Serves a state that the database has been given since {@link #suspend}. */
+  void adopt(ReplicatedState loaded) {
+    state = loaded;
+    bases.begin(state);
+    resume();
+  }
+
+  /** Takes up what a snapshot wrote. */
+  void restore(DataInputStream in) throws IOException {
     drop();
     transactions().endAll();
     try {
-      state = ReplicatedState.decode(Base.readHead(in), database.engine().dialect());
+      state = ReplicatedState.decode(Base.readHead(in));
       new SchemaChanges(database, state).makeAgain();
       Dump.load(database.engine(), database.tables(), in);
       bases.begin(state);
-      replay(
-          Base.readLog(in, database.has(Ability.RECORDED_ROWS)),
-          Objects.requireNonNullElse(state.membersOrNull(), members));
+      replay(Base.readLog(in), state.members);
     } catch (RefusedException | RefusedSql | SQLException | IllegalArgumentException e) {
       throw new IOException("the state cannot be taken up: " + e.getMessage(), e);
     } catch (UnreproducibleException e) {
@@ -488,7 +462,7 @@ final class OrderedCommands {
   }
 
   private void replay(List<Base.Executed> log, Members members) {
-    lease = state.grantOrNull() == null ? null : new SchemaLease(database, state);
+    lease = state.grant == null ? null : new SchemaLease(database, state);
     Base.doAgain(self, log, each -> order(each, members, true));
   }
 }

@@ -5,26 +5,16 @@ import dev.lockstep.sql.message.SqlRows;
 import dev.lockstep.sql.server.determinism.Analysis;
 import dev.lockstep.sql.server.determinism.Trait;
 import dev.lockstep.sql.server.engine.EngineControl;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /** Removes the traces of rewriting from results, so that they read as the engine's own. */
 @NullMarked
 final class OriginalNames {
-  /** Numbers that H2 gives to rows, sessions and hidden objects. */
-  private static final Pattern LOCAL_NAMES =
-      Pattern.compile("_COPY_\\d+_\\d+|(?<=SYSTEM_SEQUENCE)_[0-9A-F_]+|/\\* (key:)?-?\\d+ \\*/ ?");
 
   private OriginalNames() {}
-
-  /** A failure's message without what differs between replicas, whose replies are compared. */
-  static String message(SQLException failure) {
-    return LOCAL_NAMES.matcher(String.valueOf(failure.getMessage())).replaceAll("");
-  }
 
   static SqlRows restore(SqlRows rows, Analysis analysis, EngineControl control) {
     SqlRows shown = analysis.traits().contains(Trait.CATALOG) ? ofCatalog(rows, control) : rows;

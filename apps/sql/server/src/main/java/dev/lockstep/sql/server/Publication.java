@@ -1,7 +1,6 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.services.command.RefusedException;
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.Endorsement;
 import dev.lockstep.sql.message.Notification;
@@ -96,11 +95,7 @@ final class Publication {
     CommitHistory history = database.history();
     PostgresApplier applier = database.workspaces().applier();
     boolean isOvertaken = history.hasForeignSince(since, tenure);
-    boolean isPassed =
-        database.has(Ability.UNBROKEN_TENURE)
-            ? isOvertaken || effects.stream().anyMatch(history::missesEarlierHolder)
-            : effects.stream().anyMatch(effect -> history.conflicts(effect, tenure))
-                || (isOvertaken && applier.cannotCheck(changes));
+    boolean isPassed = isOvertaken || effects.stream().anyMatch(history::missesEarlierHolder);
     if (isPassed
         || changes.sequencesBefore().entrySet().stream()
             .anyMatch(each -> !database.sequences().isStill(each.getKey(), each.getValue()))) {

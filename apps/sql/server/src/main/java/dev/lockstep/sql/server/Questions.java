@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
@@ -29,22 +28,20 @@ final class Questions {
     this.open = open;
   }
 
-  /** A second upgrade only asks whether there was a first. */
+  /** A second locale or migration only asks whether there was a first. */
   boolean isQuestion(SqlCommand command) {
     return command instanceof SqlCommand.BeginRead
         || command instanceof SqlCommand.Properties
-        || command instanceof SqlCommand.Rules
-        || (command.isUpgrade() && command.rulesVersion() <= database.rulesVersion())
+        || command instanceof SqlCommand.Migrate
+        || (command instanceof SqlCommand.RecordLocale && database.state().locale.length > 0)
         || command instanceof SqlCommand.CheckLock;
   }
 
   SqlReply answer(SqlCommand command, UUID client, ReplicatedState state) {
     if (command instanceof SqlCommand.BeginRead begin) {
       Plan.Circumstances circumstances =
-          database.has(Ability.RECORDED_ROWS)
-              ? new Plan.Circumstances(state.version2OrNull.changedMicros, begin.transaction())
-              : new Plan.Circumstances(0, 0);
-      return state.grantOrNull() != null
+          new Plan.Circumstances(state.changedMicros, begin.transaction());
+      return state.grant != null
           ? SchemaLease.refusal(begin)
           : beginRead(
               new TransactionKey(client, begin.transaction()),
@@ -61,7 +58,7 @@ final class Questions {
     } else if (command instanceof SqlCommand.Properties) {
       try {
         Map<String, Object> properties = new HashMap<>(database.engine().properties());
-        if (database.has(Ability.SESSION_SCOPES) && state.version4OrNull.wasNew) {
+        if (state.hasPostgresDefaults) {
           properties.put(SqlReply.PropertiesAre.POSTGRES_DEFAULTS, true);
         }
         return new SqlReply.PropertiesAre(properties);

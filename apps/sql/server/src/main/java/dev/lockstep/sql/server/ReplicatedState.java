@@ -3,16 +3,17 @@ package dev.lockstep.sql.server;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.server.determinism.Plan;
-import dev.lockstep.sql.server.engine.Dialect;
-import dev.lockstep.sql.server.version1.Counters.Counter;
+import dev.lockstep.sql.server.engine.DatabaseLocale;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /** What all replicas know in common beside their databases. Service thread only. */
 final class ReplicatedState {
@@ -20,7 +21,11 @@ final class ReplicatedState {
   /** How often a client was believed that it suspects the master, and when last. */
   record Suspicions(int count, long lastMicros) {}
 
-  private static final int TEXT_MAX = 1 << 21;
+  /** Who has the lease, and the time and the seed of its transaction. */
+  record Grant(TransactionKey holder, Plan.Circumstances circumstances) {}
+
+  /** The system property with which an operator accepts another locale than the group's. */
+  private static final String ACCEPTED_LOCALE = "lockstep.sql.accept-locale";
 
   /** All definitions together. */
   private static final long DEFINITION_CHARACTERS_MAX = 64L << 20;
@@ -32,42 +37,77 @@ final class ReplicatedState {
 
   long version;
   long commands;
+
+  /** The group's time at the last change. No read-only transaction has an earlier time. */
+  long changedMicros;
+
+  /** The digest of the databases' locale; empty until a client has recorded it. */
+  byte[] locale = new byte[0];
+
+  /** False for a database whose PostgreSQL clients have always begun at REPEATABLE READ. */
+  boolean hasPostgresDefaults = true;
+
+  /**
+   * They change only where a {@link Base} begins, so its commands can be repeated without a view.
+   */
+  Members members;
+
   long epoch;
-  final Map<String, Counter> counters = new TreeMap<>();
   final Map<UUID, Suspicions> suspicions = new TreeMap<>();
+
+  /**
+   * Replicas that clients have complained of, the latest last. They are the last to join a
+   * committee.
+   */
+  final List<Integer> benched = new ArrayList<>();
+
+  /** How often a replica was benched. */
+  long benchings;
+
+  /** How many notifications were committed. */
+  long notified;
+
+  final Sequences sequences = new Sequences();
   final AdvisoryLeases locks = new AdvisoryLeases();
+  final CommitHistory history = new CommitHistory();
+  final CommitParts parts = new CommitParts();
+  final Interruptions interruptions = new Interruptions();
 
-  /** Null until the group follows version 2 of the SQL rules. */
-  Version2State version2OrNull;
+  /**
+   * Null without a lease. A {@link Base} begins with each grant, so its log has all that the lease
+   * has done.
+   */
+  Grant grant;
 
-  /** The same for version 3. */
-  Version3State version3OrNull;
+  /** No lease is granted before this time, so that those who waited for the last one get a turn. */
+  long nextGrantMicros;
 
-  /** The same for version 4. */
-  Version4State version4OrNull;
-
-  /** The same for version 5. */
-  Version5State version5OrNull;
-
-  /** Version 6 adds no state. */
-  boolean followsVersion6;
-
-  /** Definitions in their order, each with its schema. */
   private final List<Definition> definitions = new ArrayList<>();
+
+  /** One for each definition. */
+  private final List<Footprint> footprints = new ArrayList<>();
 
   private long definitionCharacters;
 
-  record Definition(String schema, String sql) {}
+  ReplicatedState(Members members) {
+    this.members = members;
+  }
 
-  /** The version of the SQL rules that the group follows. */
-  int rulesVersion() {
-    return followsVersion6
-        ? 6
-        : version5OrNull != null
-            ? 5
-            : version4OrNull != null
-                ? 4
-                : version3OrNull != null ? 3 : version2OrNull != null ? 2 : 1;
+  /** Throws {@link UnreproducibleException} if statements could give other results under it. */
+  void requireLocale(DatabaseLocale own) {
+    String accepting = own.digest().substring(0, 12);
+    if (locale.length > 0
+        && !Arrays.equals(locale, own.bytes())
+        && !accepting.equals(System.getProperty(ACCEPTED_LOCALE))) {
+      throw new UnreproducibleException(
+          "this database's locale "
+              + own.name()
+              + " sorts text or changes its case differently from the group's. Use the same locale and version of the C library as the group."
+              + " If all replicas have moved to this one, start them with -D"
+              + ACCEPTED_LOCALE
+              + "="
+              + accepting);
+    }
   }
 
   /** Whether one more definition can be remembered. */
@@ -76,136 +116,106 @@ final class ReplicatedState {
   }
 
   /** Remembers a definition, to make the tables anew. */
-  void define(String schema, String sql) {
-    definitions.add(new Definition(schema, sql));
-    definitionCharacters += DEFINITION_OVERHEAD + schema.length() + sql.length();
+  void define(Definition definition, Footprint footprint) {
+    definitions.add(definition);
+    footprints.add(footprint);
+    definitionCharacters += characters(definitions.size() - 1);
   }
 
-  /** Adds what the last definition has done to the schema. */
-  void note(Footprint footprint) {
-    version4OrNull.definitions.add(footprint);
-    definitionCharacters += footprint.characters();
+  private long characters(int index) {
+    Definition definition = definitions.get(index);
+    return DEFINITION_OVERHEAD
+        + definition.schema().length()
+        + definition.sql().length()
+        + footprints.get(index).characters();
   }
 
   /** Forgets the definitions after so many, which a lease has made and rolled back. */
   void keepDefinitions(int count) {
-    forget(definitions.size() - count, 0);
+    forget(count, definitions.size());
   }
 
   /** Forgets the definitions that any after so many have undone, together with those. */
   void forgetUndone(int count) {
-    List<Footprint> footprints = version4OrNull.definitions;
     for (int later = definitions.size() - count - 1; later >= 0; later--) {
-      forget(Footprint.undone(footprints.subList(0, footprints.size() - later)), later);
+      int end = footprints.size() - later;
+      forget(end - Footprint.undone(footprints.subList(0, end)), end);
     }
   }
 
-  /** Forgets so many definitions of version 4, before the given number of later ones. */
-  private void forget(int count, int later) {
-    for (Definition each : before(definitions, count, later)) {
-      definitionCharacters -= DEFINITION_OVERHEAD + each.schema.length() + each.sql.length();
-    }
-    before(version4OrNull.definitions, count, later)
-        .forEach(each -> definitionCharacters -= each.characters());
-    Stream.of(
-            definitions,
-            version2OrNull.definitions,
-            version3OrNull.definitions,
-            version4OrNull.definitions)
-        .forEach(list -> before(list, count, later).clear());
+  private void forget(int from, int to) {
+    definitionCharacters -= IntStream.range(from, to).mapToLong(this::characters).sum();
+    definitions.subList(from, to).clear();
+    footprints.subList(from, to).clear();
   }
 
-  private static <T> List<T> before(List<T> list, int count, int later) {
-    return list.subList(list.size() - later - count, list.size() - later);
-  }
-
-  /** See {@link Interruptions}; nothing before version 4. */
-  void interrupt(TransactionKey key, Plan.Circumstances circumstances) {
-    if (version4OrNull != null) {
-      version4OrNull.interruptions.add(key, circumstances);
-    }
-  }
-
-  /** Null unless a transaction has the lease. */
-  Version4State.Grant grantOrNull() {
-    return version4OrNull == null ? null : version4OrNull.grant;
+  List<Definition> definitions() {
+    return Collections.unmodifiableList(definitions);
   }
 
   byte[] encode() {
     ByteWriter out = new ByteWriter();
-    out.i64(version).i64(commands).i64(epoch).i32(counters.size());
-    counters.forEach(
-        (source, counter) ->
-            out.text(source).i64(counter.base()).i64(counter.increment()).i64(counter.next()));
-    out.i32(suspicions.size());
+    members.write(out);
+    out.i64(version).i64(commands).i64(changedMicros).bytes(locale).flag(hasPostgresDefaults);
+    out.i64(epoch).i32(suspicions.size());
     suspicions.forEach(
         (client, of) ->
             out.i64(client.getMostSignificantBits())
                 .i64(client.getLeastSignificantBits())
                 .i32(of.count)
                 .i64(of.lastMicros));
-    out.i32(definitions.size());
-    definitions.forEach(definition -> out.text(definition.schema).text(definition.sql));
+    out.i32(benched.size());
+    benched.forEach(out::i32);
+    out.i64(benchings).i64(notified).i32(definitions.size());
+    for (int i = 0; i < definitions.size(); i++) {
+      definitions.get(i).write(out);
+      footprints.get(i).write(out);
+    }
+    sequences.write(out);
     locks.write(out);
-    if (version2OrNull != null) {
-      version2OrNull.write(out);
-    }
-    if (version3OrNull != null) {
-      version3OrNull.write(out);
-    }
-    if (version4OrNull != null) {
-      version4OrNull.write(out);
-    }
-    if (version5OrNull != null) {
-      version5OrNull.write(out);
-      locks.writeShared(out);
+    locks.writeShared(out);
+    history.write(out);
+    parts.write(out);
+    interruptions.write(out);
+    out.i64(nextGrantMicros).flag(grant != null);
+    if (grant != null) {
+      Interruptions.write(out, grant.holder, grant.circumstances);
     }
     return out.toByteArray();
   }
 
-  static ReplicatedState decode(Base.Head head, Dialect dialect) throws RefusedException {
-    ByteReader in = new ByteReader(head.state());
-    ReplicatedState state = new ReplicatedState();
+  static ReplicatedState decode(byte[] encoded) throws RefusedException {
+    ByteReader in = new ByteReader(encoded);
+    ReplicatedState state = new ReplicatedState(Members.read(in));
     state.version = in.i64();
     state.commands = in.i64();
+    state.changedMicros = in.i64();
+    state.locale = in.bytes(ResultHash.BYTES);
+    state.hasPostgresDefaults = in.flag();
     state.epoch = in.i64();
-    for (int i = in.count(28); i > 0; i--) {
-      state.counters.put(in.string(TEXT_MAX), new Counter(in.i64(), in.i64(), in.i64()));
-    }
     for (int i = in.count(28); i > 0; i--) {
       state.suspicions.put(new UUID(in.i64(), in.i64()), new Suspicions(in.i32(), in.i64()));
     }
-    for (int i = in.count(8); i > 0; i--) {
-      state.define(in.string(TEXT_MAX), in.string(TEXT_MAX));
+    for (int i = in.count(Integer.BYTES); i > 0; i--) {
+      state.benched.add(in.i32());
     }
+    state.benchings = in.i64();
+    state.notified = in.i64();
+    for (int i = in.count(2 * Long.BYTES); i > 0; i--) {
+      state.define(Definition.read(in), Footprint.read(in));
+    }
+    state.sequences.read(in);
     state.locks.read(in);
-    if (head.version() >= 2) {
-      state.version2OrNull = new Version2State(dialect);
-      state.version2OrNull.read(in);
+    state.locks.readShared(in);
+    state.history.read(in);
+    state.parts.read(in);
+    state.interruptions.read(in);
+    state.nextGrantMicros = in.i64();
+    if (in.flag()) {
+      state.grant =
+          new Grant(Interruptions.readKey(in), new Plan.Circumstances(in.i64(), in.i64()));
     }
-    if (head.version() >= 3) {
-      state.version3OrNull = Version3State.read(in);
-    }
-    if (head.version() >= 4) {
-      state.version4OrNull = Version4State.read(in);
-      state.version4OrNull.definitions.forEach(
-          each -> state.definitionCharacters += each.characters());
-    }
-    if (head.version() >= 5) {
-      state.version5OrNull = Version5State.read(in);
-      state.locks.readShared(in);
-    }
-    state.followsVersion6 = head.version() >= 6;
     in.end();
     return state;
-  }
-
-  /** Null before version 3 of the SQL rules, which know only the founders. */
-  Members membersOrNull() {
-    return version3OrNull == null ? null : version3OrNull.members;
-  }
-
-  List<Definition> definitions() {
-    return Collections.unmodifiableList(definitions);
   }
 }

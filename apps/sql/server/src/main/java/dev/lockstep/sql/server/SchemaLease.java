@@ -52,7 +52,7 @@ final class SchemaLease {
 
   private final Database database;
   private final ReplicatedState state;
-  private final Version4State.Grant grant;
+  private final ReplicatedState.Grant grant;
   private final OuterTransaction outer;
 
   /** Its beginning, and then its savepoints. */
@@ -69,11 +69,11 @@ final class SchemaLease {
   SchemaLease(Database database, ReplicatedState state) {
     this.database = database;
     this.state = state;
-    grant = state.grantOrNull();
+    grant = state.grant;
     database.sequences().forgetTaken();
     marks.add(mark());
     try {
-      outer = database.engine().controlOrNull().beginOuter();
+      outer = database.engine().control().beginOuter();
     } catch (SQLException e) {
       throw new DatabaseBroken("no transaction can be begun", e);
     }
@@ -108,7 +108,6 @@ final class SchemaLease {
   /** Whether a command has to wait for the end of any lease. */
   static boolean holdsBack(SqlCommand command) {
     return command instanceof SqlCommand.Begin
-        || command instanceof SqlCommand.Renew
         || command instanceof SqlCommand.BeginRead
         || command instanceof SqlCommand.ExecuteNow
         || command instanceof SqlCommand.Reserve
@@ -121,7 +120,7 @@ final class SchemaLease {
             && lease.action() == SqlCommand.Lease.Action.TAKE);
   }
 
-  /** The answer to such a command. Earlier drivers ask again for all but a read. */
+  /** The answer to such a command. Clients ask again for all but a read. */
   static SqlReply refusal(SqlCommand command) {
     return command instanceof SqlCommand.BeginRead
         ? new SqlReply.Failed(
@@ -227,9 +226,9 @@ final class SchemaLease {
 
   /** Commits, rolls back or yields. No inner transaction is open. */
   SqlReply end(SqlCommand.Lease.Action action, long nowMicros) {
-    state.version4OrNull.grant = null;
+    state.grant = null;
     if (isWanted()) {
-      state.version4OrNull.nextGrantMicros =
+      state.nextGrantMicros =
           nowMicros + NOTICE_MICROS + Math.min(TURN_MICROS_MAX, lastWaitMicros - firstWaitMicros);
     }
     SqlReply reply = new SqlReply.Done();
@@ -249,9 +248,8 @@ final class SchemaLease {
     }
     returnTo(marks.get(0));
     if (action == SqlCommand.Lease.Action.YIELD) {
-      state.interrupt(grant.holder(), grant.circumstances());
-      state.version4OrNull.interruptions.addDrawn(
-          grant.holder(), marks.get(0).sequences, database.sequences());
+      state.interruptions.add(grant.holder(), grant.circumstances());
+      state.interruptions.addDrawn(grant.holder(), marks.get(0).sequences, database.sequences());
     }
     return reply;
   }

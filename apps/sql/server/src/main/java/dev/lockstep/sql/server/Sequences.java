@@ -11,7 +11,6 @@ import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
-import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.SequenceState;
 import java.util.List;
 import java.util.Map;
@@ -22,12 +21,11 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The positions of all sequences under version 2 of the SQL rules. They are replicated state: the
- * engine's own sequences are set from here before anything uses them. The service thread writes;
- * any thread reads.
+ * The positions of all sequences . They are replicated state: the engine's own sequences are set
+ * from here before anything uses them. The service thread writes; any thread reads.
  */
 @NullMarked
-final class Sequences implements Numbers {
+final class Sequences {
   private final Map<String, SequenceState> states = new ConcurrentSkipListMap<>();
 
   /**
@@ -37,8 +35,6 @@ final class Sequences implements Numbers {
    * not set since.
    */
   private final Map<String, Long> generations = new ConcurrentSkipListMap<>();
-
-  private final Dialect dialect;
 
   /** The last value that each has given since {@link #forgetTaken}. */
   private final Map<String, Long> taken = new TreeMap<>();
@@ -50,9 +46,7 @@ final class Sequences implements Numbers {
 
   private long floor;
 
-  Sequences(Dialect dialect) {
-    this.dialect = dialect;
-  }
+  Sequences() {}
 
   /** Before each ordered command, with the floor of its context. */
   void enter(long numberFloor) {
@@ -121,9 +115,7 @@ final class Sequences implements Numbers {
   }
 
   private RefusedSql exhausted(String sequence) {
-    return Refusals.of(
-        dialect == Dialect.H2 ? "90006" : "2200H",
-        "sequence " + sequence + " has run out of numbers");
+    return Refusals.of("2200H", "sequence " + sequence + " has run out of numbers");
   }
 
   /** The state in which a sequence gives the first value of a range next. */
@@ -151,8 +143,7 @@ final class Sequences implements Numbers {
     return first;
   }
 
-  @Override
-  public SqlReply reserve(SqlCommand.Reserve reserve) {
+  SqlReply reserve(SqlCommand.Reserve reserve) {
     if (reserve.count() < 1) {
       return SqlReply.Failed.of("22023", "at least one value must be reserved");
     }
@@ -165,14 +156,12 @@ final class Sequences implements Numbers {
     }
   }
 
-  @Override
-  public long draw(String source) throws RefusedSql {
+  long draw(String source) throws RefusedSql {
     wasLastReserved = false;
     return take(known(source), 1);
   }
 
-  @Override
-  public Runnable mark() {
+  Runnable mark() {
     Map<String, SequenceState> copy = states();
     return () -> states.putAll(copy);
   }
@@ -261,7 +250,7 @@ final class Sequences implements Numbers {
   }
 
   Sequences copy() {
-    Sequences copy = new Sequences(dialect);
+    Sequences copy = new Sequences();
     copy.states.putAll(states);
     copy.generations.putAll(generations);
     return copy;

@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlVoucher;
 import dev.lockstep.sql.message.StepResult;
@@ -176,9 +175,7 @@ final class Speculation implements AutoCloseable {
   SpeculativeTransaction.Trial trialOrNull(UUID client, SessionMessage.Vouch of) {
     confirm(client, new SessionMessage.Confirm(of.transaction(), of.attempt(), of.steps()));
     synchronized (this) {
-      if (verified
-          && database.has(Ability.RECORDED_ROWS)
-          && early.wasRolledBack(new TransactionKey(client, of.transaction()))) {
+      if (verified && early.wasRolledBack(new TransactionKey(client, of.transaction()))) {
         return new SpeculativeTransaction.Trial(0, SqlVoucher.abstention());
       }
       SpeculativeTransaction transaction = begun.get(new TransactionKey(client, of.transaction()));

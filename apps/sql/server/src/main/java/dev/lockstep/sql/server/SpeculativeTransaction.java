@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SessionMessage.Answer;
@@ -318,7 +317,7 @@ final class SpeculativeTransaction {
     if (ofAttempt != attempt || restart || steps.size() != count) {
       return null;
     }
-    if (disturbed && database.has(Ability.RECORDED_ROWS)) {
+    if (disturbed) {
       return new Trial(beginning.position, SqlVoucher.abstention());
     }
     if (trial == null) {

@@ -7,7 +7,6 @@ import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.CommitteeMessage;
 import dev.lockstep.sql.message.Notes;
 import dev.lockstep.sql.message.SessionMessage;
-import dev.lockstep.sql.message.SqlVoucher;
 import dev.lockstep.sql.message.Standing;
 import dev.lockstep.sql.message.StepResult;
 import java.util.HashSet;
@@ -99,39 +98,7 @@ final class SqlEndpoint implements ClientListener.Handler {
       speculation.operation(client, operation, message.length, answersTo(connection));
     } else if (decoded instanceof SessionMessage.Confirm confirm) {
       speculation.confirm(client, confirm);
-    } else if (decoded instanceof SessionMessage.Vouch vouch
-        && (vouch.attempt() == SqlVoucher.UPGRADE_ATTEMPT
-            || vouch.attempt() == SqlVoucher.UPGRADE_TO_3_ATTEMPT)) {
-      if (speculation.database().engine().controlOrNull() != null) {
-        send(
-            connection,
-            new SessionMessage.Voucher(
-                vouch.transaction(),
-                vouch.attempt(),
-                SqlVoucher.abstention(),
-                vouch.attempt() == SqlVoucher.UPGRADE_ATTEMPT
-                    ? verification.signUpgrade()
-                    : verification.signUpgradeTo3()));
-      }
-    } else if (decoded instanceof SessionMessage.Vouch vouch
-        && vouch.attempt() == SqlVoucher.UPGRADE_TO_4_ATTEMPT) {
-      byte[] locale = speculation.database().locale().bytes();
-      send(
-          connection,
-          new SessionMessage.Voucher(
-              vouch.transaction(), vouch.attempt(), locale, verification.signUpgradeTo4(locale)));
-    } else if (decoded instanceof SessionMessage.Vouch vouch
-        && (vouch.attempt() == SqlVoucher.UPGRADE_TO_5_ATTEMPT
-            || vouch.attempt() == SqlVoucher.UPGRADE_TO_6_ATTEMPT)) {
-      send(
-          connection,
-          new SessionMessage.Voucher(
-              vouch.transaction(),
-              vouch.attempt(),
-              SqlVoucher.abstention(),
-              vouch.attempt() == SqlVoucher.UPGRADE_TO_5_ATTEMPT
-                  ? verification.signUpgradeTo5()
-                  : verification.signUpgradeTo6()));
+
     } else if (decoded instanceof SessionMessage.Vouch vouch) {
       SpeculativeTransaction.Trial trial = speculation.trialOrNull(client, vouch);
       if (trial != null) {
@@ -145,8 +112,7 @@ final class SqlEndpoint implements ClientListener.Handler {
       speculation.cancel(client, cancel.transaction());
     } else if (decoded instanceof SessionMessage.End end) {
       speculation.end(client, end.transaction());
-    } else if (!(decoded instanceof SessionMessage.Reserve
-        || decoded instanceof SessionMessage.Release)) {
+    } else {
       badMessages.increment();
     }
   }

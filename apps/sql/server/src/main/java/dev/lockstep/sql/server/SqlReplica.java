@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.api.Service;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Generations;
@@ -26,6 +27,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +72,8 @@ public final class SqlReplica implements AutoCloseable {
   private final Engine engine;
   private final Set<String> skipped;
   private final SqlService service;
+  private final Function<ServiceHost, Migration> migrating;
+  private volatile Migration migrationOrNull;
   private final ServiceReplica replica;
   private final SqlEndpoint endpoint;
   private final SessionPort port;
@@ -83,27 +88,48 @@ public final class SqlReplica implements AutoCloseable {
     skipped = builder.skipped;
     ReplicaSigner signer = new ReplicaSigner(builder.credentials);
     ClusterVerifier verifier = cluster.verifier();
+    LongFunction<byte[]> clusterAt =
+        instance ->
+            Generations.nameOfRequests(cluster.domains(), instance)
+                .toString()
+                .getBytes(StandardCharsets.UTF_8);
+    Verification.Checker checker =
+        new Verification.Checker() {
+          @Override
+          public boolean isValid(int replica, byte[] statement, byte[] signature) {
+            return cluster.view().contains(replica)
+                && verifier.replica(replica, statement, new Bytes(signature));
+          }
+
+          @Override
+          public boolean isValid(Bytes key, byte[] statement, byte[] signature) {
+            return verifier.key(key, statement, new Bytes(signature));
+          }
+        };
     Verification verification =
         new Verification(
             id,
             cluster.view().faults(),
-            instance ->
-                Generations.nameOfRequests(cluster.domains(), instance)
-                    .toString()
-                    .getBytes(StandardCharsets.UTF_8),
+            clusterAt,
             statement -> signer.sign(statement).array(),
-            new Verification.Checker() {
-              @Override
-              public boolean isValid(int replica, byte[] statement, byte[] signature) {
-                return cluster.view().contains(replica)
-                    && verifier.replica(replica, statement, new Bytes(signature));
-              }
+            checker);
+    SqlService.Observer observer =
+        new SqlService.Observer() {
+          @Override
+          public void onBroken(String reason) {
+            ending.complete(new Ending(Ending.Kind.BROKEN, reason));
+          }
 
-              @Override
-              public boolean isValid(Bytes key, byte[] statement, byte[] signature) {
-                return verifier.key(key, statement, new Bytes(signature));
-              }
-            });
+          @Override
+          public void onDiverged(String reason) {
+            ending.complete(new Ending(Ending.Kind.DIVERGED, reason));
+          }
+
+          @Override
+          public void onStopped(String reason) {
+            ending.complete(new Ending(Ending.Kind.STOPPED, reason));
+          }
+        };
     service =
         new SqlService(
             id,
@@ -111,23 +137,25 @@ public final class SqlReplica implements AutoCloseable {
             engine,
             builder.sql,
             verification,
-            new SqlService.Observer() {
-              @Override
-              public void onBroken(String reason) {
-                ending.complete(new Ending(Ending.Kind.BROKEN, reason));
-              }
-
-              @Override
-              public void onDiverged(String reason) {
-                ending.complete(new Ending(Ending.Kind.DIVERGED, reason));
-              }
-
-              @Override
-              public void onStopped(String reason) {
-                ending.complete(new Ending(Ending.Kind.STOPPED, reason));
-              }
-            },
+            observer,
             new Outcomes(builder.settings.data().orElse(null), builder.skipped));
+    migrating =
+        host ->
+            builder.earlierOrNull == null
+                ? null
+                : new Migration(
+                    service,
+                    builder.earlierOrNull,
+                    new EarlierDatabase.Host(
+                        id,
+                        cluster.view().size(),
+                        cluster.view().faults(),
+                        clusterAt,
+                        checker,
+                        builder.settings.data(),
+                        host.directory(),
+                        skipped,
+                        observer));
     ReplicaDirectory folder = builder.folderOrNull;
     List<CertifiedView> views = folder == null ? List.of() : folder.views().chain();
     View known = views.isEmpty() ? cluster.view() : views.get(views.size() - 1).view();
@@ -149,8 +177,7 @@ public final class SqlReplica implements AutoCloseable {
       started.complete(replica);
     } finally {
       if (!started.isDone()) {
-        port.close();
-        service.close();
+        closeServices();
       }
     }
     replica
@@ -163,7 +190,7 @@ public final class SqlReplica implements AutoCloseable {
             CompletableFuture.delayedExecutor(GRACE_SECONDS, TimeUnit.SECONDS));
   }
 
-  private SqlService hosted(ServiceHost host) {
+  private Service hosted(ServiceHost host) {
     if (!skipped.isEmpty()) {
       try {
         SkippedCommands.write(host.directory(), skipped); // where backups find them
@@ -173,7 +200,16 @@ public final class SqlReplica implements AutoCloseable {
     }
     service.hostOn(host);
     host.runInBackground(this::followViews);
-    return service;
+    migrationOrNull = migrating.apply(host);
+    return migrationOrNull == null ? service : migrationOrNull;
+  }
+
+  private void closeServices() {
+    port.close();
+    if (migrationOrNull != null) {
+      migrationOrNull.close();
+    }
+    service.close();
   }
 
   private void followViews() {
@@ -219,6 +255,7 @@ public final class SqlReplica implements AutoCloseable {
     private int sessionPort;
     private ReplicaDirectory folderOrNull;
     private Set<String> skipped = Set.of();
+    private EarlierDatabase.Opener earlierOrNull;
     private boolean first;
     private UnaryOperator<SessionMessage.Answer> answersPass = UnaryOperator.identity();
     private UnaryOperator<Actions> interceptor = UnaryOperator.identity();
@@ -246,6 +283,12 @@ public final class SqlReplica implements AutoCloseable {
         throw new IllegalArgumentException("not all of these are names of commands: " + commands);
       }
       skipped = Set.copyOf(commands);
+      return this;
+    }
+
+    /** For a group that an earlier release has founded. */
+    public Builder migrating(EarlierDatabase.Opener earlier) {
+      earlierOrNull = earlier;
       return this;
     }
 
@@ -327,8 +370,7 @@ public final class SqlReplica implements AutoCloseable {
       }
       released = true;
       replica.close();
-      port.close();
-      service.close();
+      closeServices();
       engine.close();
       LOG.info("replica {}: its database is closed", replica.id());
     }

@@ -12,11 +12,10 @@ import dev.lockstep.api.Snapshot;
 import dev.lockstep.api.VaryingReplies;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ViewFollower;
+import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import java.io.BufferedInputStream;
@@ -148,18 +147,14 @@ public final class SqlService
             this::onBroken,
             this::onError);
     verification.reportTo(this::onError);
-    engine.clear();
-    database.refresh();
 
     members = Members.numbered(replicas, verification.faults());
 
-    if (engine.controlOrNull() != null) {
-      database.setLocale(engine.controlOrNull().locale());
-    }
-    trials = new TrialLoads(self, engine.dialect(), database.locale(), this::load, this::onError);
+    database.setLocale(engine.control().locale());
+    trials = new TrialLoads(self, database.locale(), this::load, this::onError);
     commands =
         new OrderedCommands(
-            self, replicas, speculation, settings, verification, outcomes, new Running());
+            self, members, speculation, settings, verification, outcomes, new Running());
   }
 
   Speculation speculation() {
@@ -171,7 +166,7 @@ public final class SqlService
     return commandsDone;
   }
 
-  private void onBroken(DatabaseBroken e) {
+  void onBroken(DatabaseBroken e) {
     if (!broken) {
       broken = true;
       LOG.error("replica {}: {}", self, e.getMessage(), e);
@@ -213,7 +208,7 @@ public final class SqlService
     }
     try {
       if (loadedOrNull() != null) {
-        loadedOrNull.beginIfNew(this::present);
+        loadedOrNull.beginIfNew(commandsDone, this::present);
       }
       return commands.order(new Base.Executed(entry, 0, -1), members, false).encode();
     } catch (DatabaseBroken e) {
@@ -273,7 +268,7 @@ public final class SqlService
       return broken().encode();
     }
     try {
-      return commands.ask(query, context.client(), members).encode();
+      return commands.ask(query, context.client()).encode();
     } catch (RefusedException e) {
       return failed("08P01", e.getMessage()).encode();
     } catch (DatabaseBroken e) {
@@ -285,7 +280,7 @@ public final class SqlService
   // ---- verification -------------------------------------------------------------------------
 
   private SqlReply repair(SqlCommand.Repair repair) {
-    Verification.Judgement judgement = verification.judge(repair, commands.state().membersOrNull());
+    Verification.Judgement judgement = verification.judge(repair, commands.state().members);
     if (judgement.diverged() && !diverged) {
       diverged = true;
       LOG.error("replica {}: {}", self, judgement.message());
@@ -303,6 +298,10 @@ public final class SqlService
     }
     if (DirectQueries.isFromPeer(context)) {
       return verification.fingerprints().encode();
+    }
+    if (query.length == SqlCommand.RecordLocale.QUERY_BYTES) {
+      byte[] digest = database.locale().bytes();
+      return new ByteWriter().bytes(digest).bytes(verification.signLocale(digest)).toByteArray();
     }
     return query.length == Long.BYTES
         ? trials.ask(ByteBuffer.wrap(query).getLong(), this::present).encode()
@@ -325,24 +324,15 @@ public final class SqlService
     host.runInBackground(
         () -> {
           openTrials();
-          // Only version 3 proves that all peers know the question.
-          verification
-              .fingerprints()
-              .watch(
-                  host,
-                  () -> database.has(Ability.CHANGING_MEMBERS) && speculation.isVerified(),
-                  () -> members);
+
+          verification.fingerprints().watch(host, speculation::isVerified, () -> members);
         });
   }
 
-  /**
-   * Gives it a folder. A trial on H2 takes the replica's heap, so only PostgreSQL has regular ones.
-   */
+  /** Gives it a folder. */
   void keepIn(Supplier<Path> place, long trialBytesMin) {
     folder = place;
-    if (database.engine().dialect() == Dialect.POSTGRESQL) {
-      keeping = () -> new LoadedCheckpoint(place.get().resolve("loaded"), trialBytesMin);
-    }
+    keeping = () -> new LoadedCheckpoint(place.get().resolve("loadable"), trialBytesMin);
   }
 
   void openTrials() {
@@ -376,10 +366,8 @@ public final class SqlService
       trial.folder = checkpoint::getParent;
       trial.database.setLocale(database.locale());
       trial.restore(in);
-      // Before version 3, the partition of a row may depend on the database.
-      if (trial.database.has(Ability.PROVED_STATEMENTS)) {
-        TrialLoads.requireSame(trial.snapshot(), checkpoint);
-      }
+
+      TrialLoads.requireSame(trial.snapshot(), checkpoint);
     }
   }
 
@@ -397,6 +385,33 @@ public final class SqlService
           loadedOrNull::onLoaded);
     }
     return present();
+  }
+
+  /** Whether its database has failed. */
+  boolean isBroken() {
+    return broken;
+  }
+
+  /** Whether all members but f have a locale, so that they can take a migration up alike. */
+  boolean isCommon(SqlCommand.RecordLocale locale, long instance) {
+    return verification.isCommon(locale, members, instance);
+  }
+
+  /** Leaves the engine to an {@link EarlierDatabase}, until a state is restored or adopted. */
+  void suspend() {
+    commands.suspend();
+  }
+
+  /**
+   * Takes over what an {@link EarlierDatabase} had. It is suspended, and stays so if this fails.
+   */
+  void adopt(MigrationLoad load, SqlCommand.RecordLocale locale)
+      throws IOException, SQLException, MigrationRefused {
+    ReplicatedState state = new ReplicatedState(members);
+    state.locale = locale.digest();
+    load.into(database, state);
+    commands.adopt(state);
+    commandsDone = state.commands;
   }
 
   private Snapshot present() {
@@ -418,9 +433,9 @@ public final class SqlService
   public void restore(InputStream content) throws IOException {
     try {
       if (loadedOrNull() == null) {
-        commands.restore(new DataInputStream(content), members);
+        commands.restore(new DataInputStream(content));
       } else {
-        trials.note(loadedOrNull.restore(content, commands, members));
+        trials.note(loadedOrNull.restore(content, commands));
       }
     } catch (DatabaseBroken e) {
       onBroken(e);

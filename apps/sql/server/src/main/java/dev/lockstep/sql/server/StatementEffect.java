@@ -38,17 +38,6 @@ record StatementEffect(
     List<Notification> notifications) {
   private static final int TEXT_BYTES_MAX = 1 << 20;
 
-  /**
-   * Whether it is a {@code LOCK TABLE} that holds up inserts, of which the order remembers no
-   * locks.
-   */
-  boolean keepsWritersOut() {
-    return !lasting.isEmpty()
-        && changes.locks().stream()
-            .anyMatch(
-                lock -> lock.mode() != RowLock.Mode.WRITE && lock.mode() != RowLock.Mode.REFERENCE);
-  }
-
   /** The tables that it has written or locked. */
   Set<String> usedTables() {
     Set<String> used = new HashSet<>(tables);

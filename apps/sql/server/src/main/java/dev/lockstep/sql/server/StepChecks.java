@@ -1,11 +1,9 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.determinism.Analysis;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.StatementPolicy;
-import dev.lockstep.sql.server.determinism.Trait;
 import org.jspecify.annotations.NullMarked;
 
 /** Refuses the steps that {@link StepRunner} must not execute. */
@@ -14,8 +12,7 @@ final class StepChecks {
   private StepChecks() {}
 
   /** Refuses a kind of statement that does not belong in this transaction or batch. */
-  static void check(AnalyzedStep step, TransactionRun.Role role, boolean checked)
-      throws RefusedSql {
+  static void check(AnalyzedStep step, TransactionRun.Role role) throws RefusedSql {
     for (Analysis analysis : step.analyses()) {
       StatementPolicy.Kind kind = analysis.plain().kind();
       if (kind == StatementPolicy.Kind.DEFINE) {
@@ -26,31 +23,6 @@ final class StepChecks {
       }
       if (step.batch() && kind == StatementPolicy.Kind.READ) {
         throw Refusals.of("0A000", "a batch takes changes only; execute the query by itself");
-      }
-    }
-    if (role == TransactionRun.Role.READ_ONLY && !checked && step.has(Trait.TIME)) {
-      // With auto-commit, the driver orders the statement after this answer.
-      throw Refusals.of(
-          "25006", "with this driver a read-only transaction has no time; upgrade the driver");
-    }
-  }
-
-  /** A driver that cannot carry rows may do what version 1 of the rules allowed it. */
-  static void checkForOldDriver(Database database, String schema, AnalyzedStep step)
-      throws RefusedSql {
-    for (int i = 0; i < step.statements().size(); i++) {
-      SqlStatement statement = step.statements().get(i);
-      Analysis analysis = step.analyses().get(i);
-      database.plan(schema, statement.sql());
-      database.checkValues(statement);
-      boolean chance = analysis.traits().contains(Trait.CHANCE) && !analysis.listed();
-      if (analysis.numbered() == null
-          || chance
-          || step.has(Trait.CODE, Trait.SETS_SEQUENCE, Trait.READS_SEQUENCE, Trait.UNPROVED)) {
-        database.columns(schema, analysis.plain().sql());
-        throw Refusals.of(
-            "0A000",
-            "replicas must agree on the rows that this statement writes, which this driver cannot do; upgrade the driver");
       }
     }
   }

@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.DrawnId;
 import dev.lockstep.sql.message.DrawnRange;
 import dev.lockstep.sql.message.ResultHash;
@@ -13,7 +12,6 @@ import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.Trait;
-import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.RowChanges;
@@ -35,9 +33,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the statements of one transaction under versions 2 and 3 of the SQL rules. A direct
- * statement is simply executed. Any other change is executed with its rows recorded, and the commit
- * applies those rows in its place. One thread at a time.
+ * Executes the statements of one transaction . A direct statement is simply executed. Any other
+ * change is executed with its rows recorded, and the commit applies those rows in its place. One
+ * thread at a time.
  */
 @NullMarked
 final class StepRunner {
@@ -64,7 +62,6 @@ final class StepRunner {
   private long checksum;
   private boolean changed;
   private boolean unguarded;
-  private boolean escalatesLocks;
 
   /** The session's, for the present step. */
   private Map<String, String> settings = Map.of();
@@ -85,11 +82,6 @@ final class StepRunner {
     role = TransactionRun.Role.ORDERED;
   }
 
-  /** For a step that nobody has tried before the order: its row locks might not fit the heap. */
-  void allowLockEscalation() {
-    escalatesLocks = database.has(Ability.LOCK_ESCALATION);
-  }
-
   /** Of all rows that it has written. */
   long checksum() {
     return checksum;
@@ -100,7 +92,7 @@ final class StepRunner {
     return rows;
   }
 
-  /** All that it has taken, also before a rollback to a savepoint. None under version 2. */
+  /** All that it has taken, also before a rollback to a savepoint. */
   Set<RowLock> locks() {
     return locks;
   }
@@ -119,11 +111,7 @@ final class StepRunner {
 
   /** Notes the locks that go with the rows which were just recorded or applied. */
   private void wrote(@Nullable RowChanges changes) throws SQLException {
-    if (escalatesLocks) {
-      took(transaction.control().escalatedLocks(changes));
-    } else if (database.has(Ability.CHECKED_LOCKS)) {
-      took(transaction.control().locks(changes));
-    }
+    took(transaction.control().locks(changes));
   }
 
   private static long count(StepResult result) {
@@ -150,19 +138,18 @@ final class StepRunner {
   }
 
   /** Executes a statement or a batch, which is the transaction's step with this index. */
-  StepResult run(String schema, SqlStep given, int index, Ids ids)
+  StepResult run(String schema, SqlStep.Checked checked, int index, Ids ids)
       throws SQLException, RefusedSql, TransactionRun.Disturbed {
-    SqlStep.Checked checked = given instanceof SqlStep.Checked wrapper ? wrapper : null;
-    AnalyzedStep step = AnalyzedStep.of(database, schema, given);
-    StepChecks.check(step, role, checked != null);
+
+    AnalyzedStep step = AnalyzedStep.of(database, schema, checked);
+    StepChecks.check(step, role);
     if (step.has(Trait.SESSION)) {
       throw Refusals.of(
           SqlFailure.NEEDS_COMMITTEE,
-          "advisory locks within a statement, notifications, currval and SKIP LOCKED need a client of release 0.6, and a transaction that is not read-only at its default level");
+          "advisory locks within a statement, notifications, currval and SKIP LOCKED need a transaction that is not read-only at its default level");
     }
     settings = SessionScope.settingsOf(schema);
     if (role == TransactionRun.Role.READ_ONLY
-        && checked != null
         && checked.clockMicros() == SqlStep.Checked.NO_CLOCK
         && step.has(Trait.TIME)) {
       throw Refusals.of("25006", "the statement needs the time of its transaction");
@@ -171,21 +158,17 @@ final class StepRunner {
         (step.writes() || step.locks())
             && (step.mode() != Analysis.Mode.DIRECT
                 || (!ownSequences.isEmpty() && step.has(Trait.DRAWS)));
-    if (recorded && checked == null) {
-      StepChecks.checkForOldDriver(database, schema, step);
-    }
-    if (database.engine().dialect() == Dialect.H2
-        || step.has(Trait.TIME, Trait.CHANCE, Trait.CODE)) {
+    if (step.has(Trait.TIME, Trait.CHANCE, Trait.CODE)) {
       long time =
           Math.max(
               circumstances.timestampMicros(),
-              checked != null && role == TransactionRun.Role.READ_ONLY ? clock(checked) : 0);
+              role == TransactionRun.Role.READ_ONLY ? clock(checked) : 0);
       transaction.control().setContext(time, seed(circumstances.seed(), index));
     }
     if (role == TransactionRun.Role.READ_ONLY && step.needsVouchers()) {
       transaction.control().planForValues();
     }
-    if (recorded && checked != null) {
+    if (recorded) {
       return recorded(step, checked);
     }
     if (!step.writes() && step.has(Trait.READS_SEQUENCE) && role != TransactionRun.Role.ORDERED) {
@@ -193,13 +176,11 @@ final class StepRunner {
       return atSequences(
           positions(List.of()), () -> new Execution(database, transaction, step, settings).plain());
     }
-    SqlStep inner = checked == null ? given : checked.step();
+    SqlStep inner = checked.step();
     return direct(
         step,
         inner instanceof SqlStep.Batch batch ? batch.ids() : ((SqlStep.Execute) inner).ids(),
-        ids,
-        checked != null,
-        recorded);
+        ids);
   }
 
   /** The seed of a step. Applied twice with one index, it gives the transaction's again. */
@@ -212,12 +193,7 @@ final class StepRunner {
     return Math.min(checked.clockMicros(), TimeUnit.DAYS.toMicros(8000 * 365L));
   }
 
-  /**
-   * @param watched whether rows are recorded for the checksum although the statement could return
-   *     it
-   */
-  private StepResult direct(
-      AnalyzedStep step, List<DrawnId> given, Ids ids, boolean checked, boolean watched)
+  private StepResult direct(AnalyzedStep step, List<DrawnId> given, Ids ids)
       throws SQLException, RefusedSql {
     Sequences sequences = database.sequences();
     List<String> sources = new ArrayList<>();
@@ -236,31 +212,19 @@ final class StepRunner {
       values.add(sequences.value(sources.get(i), reserved.get(i)));
     }
     changed |= !step.onlyReads();
-    boolean records =
-        step.has(Trait.WRITES) && (watched || database.engine().dialect() == Dialect.H2);
-    if (records) {
-      transaction.control().startRecording();
-    }
+
     Execution execution = new Execution(database, transaction, step, settings);
     StepResult result = execution.numbered(values);
     if (result.failureOrNull() != null) {
       return result;
     }
-    // Without an agreement, other replicas may have locked other rows.
-    took(execution.locks().stream().map(lock -> watched ? lock.on(RowLock.WHOLE) : lock).toList());
+    took(execution.locks());
     if (!step.has(Trait.WRITES)) {
       return result;
     }
     rows += count(result);
-    TransactionControl.Recording recording =
-        records ? transaction.control().stopRecording(0) : null;
-    if (recording != null) {
-      wrote(recording.changes());
-    }
-    byte[] digest = noted(bytesOf(recording == null ? execution.checksum() : recording.checksum()));
-    return checked
-        ? new StepResult.Wrote(result, digest, StepResult.Wrote.Carry.NEVER, NO_ROWS)
-        : result;
+    byte[] digest = noted(bytesOf(execution.checksum()));
+    return new StepResult.Wrote(result, digest, StepResult.Wrote.Carry.NEVER, NO_ROWS);
   }
 
   private static byte[] bytesOf(long number) {

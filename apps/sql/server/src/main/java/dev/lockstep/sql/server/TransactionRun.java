@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.DrawnId;
 import dev.lockstep.sql.message.Ordering;
 import dev.lockstep.sql.message.SqlFailure;
@@ -13,7 +12,6 @@ import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.Engine.FailureKind;
 import dev.lockstep.sql.server.engine.EngineTransaction;
-import dev.lockstep.sql.server.version1.PlannedSteps;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,10 +48,7 @@ final class TransactionRun {
   private final Database database;
   private final EngineTransaction transaction;
   private String schema;
-  private final Plan.Circumstances circumstances;
   private final boolean readOnly;
-
-  private final PlannedSteps planned;
 
   private final StepRunner runner;
 
@@ -76,17 +71,10 @@ final class TransactionRun {
     this.database = database;
     this.transaction = transaction;
     this.schema = schema;
-    this.circumstances = circumstances;
+
     readOnly = role == Role.READ_ONLY;
     runner = new StepRunner(database, transaction, circumstances, role);
-    planned =
-        new PlannedSteps(
-            database.engine(),
-            database.planner(),
-            transaction,
-            circumstances,
-            readOnly,
-            this::failureOf);
+
     export = new Export(database, transaction, role);
   }
 
@@ -106,7 +94,7 @@ final class TransactionRun {
 
   /** Whether a step may have changed something. */
   boolean hasChanged() {
-    return planned.hasChanged() || runner.hasChanged();
+    return runner.hasChanged();
   }
 
   /**
@@ -114,7 +102,7 @@ final class TransactionRun {
    * the step may come to something else.
    */
   boolean isUnguarded() {
-    return hasFreedLocks || planned.isUnguarded() || runner.isUnguarded();
+    return hasFreedLocks || runner.isUnguarded();
   }
 
   StepRunner runner() {
@@ -169,8 +157,7 @@ final class TransactionRun {
       if (!result.needsValues()) {
         steps++;
       }
-      if (result.failureOrNull() != null
-          && (database.has(Ability.RECORDED_ROWS) || result instanceof StepResult.Batch)) {
+      if (result.failureOrNull() != null) {
         fail(result.failureOrNull());
       }
       return result;
@@ -240,7 +227,7 @@ final class TransactionRun {
     String state = e.getSQLState() == null ? "HY000" : e.getSQLState();
     return database.engine().kindOf(e) == FailureKind.CONFLICT
         ? SqlFailure.conflict()
-        : new SqlFailure(state, e.getErrorCode(), database.messageOf(e));
+        : new SqlFailure(state, e.getErrorCode(), String.valueOf(e.getMessage()));
   }
 
   private StepResult fail(SqlFailure failure) {
@@ -257,18 +244,12 @@ final class TransactionRun {
       return new StepResult.Failed(
           "25P02", "the transaction has failed and must be rolled back before anything else");
     }
-    if (step instanceof SqlStep.Checked && !database.has(Ability.RECORDED_ROWS)) {
-      throw Refusals.of("08P01", "the group follows version 1 of the SQL rules; connect again");
-    }
-    if (database.has(Ability.RECORDED_ROWS)
-        && (step instanceof SqlStep.Checked
-            || step instanceof SqlStep.Execute
-            || step instanceof SqlStep.Batch)) {
+    if (step instanceof SqlStep.Checked checked) {
       String request = Export.requestOf(step);
-      return request == null ? runner.run(schema, step, steps, ids) : export.answer(request);
+      return request == null ? runner.run(schema, checked, steps, ids) : export.answer(request);
     }
     if (step instanceof SqlStep.Execute || step instanceof SqlStep.Batch) {
-      return planned.run(schema, step, steps, ids);
+      throw Refusals.of("08P01", "the statement lacks its clock and its limit on rows");
     }
     if (step instanceof SqlStep.UseSchema use) {
       database.checkSchema(use.schema());
@@ -286,10 +267,7 @@ final class TransactionRun {
     SqlStep.Metadata metadata = (SqlStep.Metadata) step;
     SqlRows rows = transaction.metadata(metadata.method(), metadata.arguments());
     return new StepResult.Done(
-        SqlResult.ofRows(
-            database.has(Ability.RECORDED_ROWS)
-                ? OriginalNames.ofCatalog(rows, database.engine().controlOrNull())
-                : rows),
+        SqlResult.ofRows(OriginalNames.ofCatalog(rows, database.engine().control())),
         Ordering.NONE);
   }
 

@@ -2,7 +2,6 @@ package dev.lockstep.sql.server;
 
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.services.command.RefusedException;
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.ExportRequest;
 import dev.lockstep.sql.message.Notification;
@@ -17,7 +16,6 @@ import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.RowLock;
-import dev.lockstep.sql.server.version1.Counters;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -81,12 +79,8 @@ final class Transactions {
     outcome = Outcomes.committed(effect.checksum());
     rows = Math.max(effect.rows(), effect.locks().size());
     database.locks().add(effect.locks(), state.version);
-    if (database.has(Ability.RECORDED_ROWS)) {
-      state.version2OrNull.changedMicros = now;
-    }
-    if (database.has(Ability.COMMITTEE)) {
-      lastingly(history -> history.add(effect.locks(), state.version, effect.tenure()));
-    }
+    state.changedMicros = now;
+    lastingly(history -> history.add(effect.locks(), state.version, effect.tenure()));
   }
 
   /** What happens within a lease counts only when that is committed. */
@@ -100,8 +94,7 @@ final class Transactions {
 
   SqlReply publish(SqlCommand.Part part, MessageContext context) {
     try {
-      byte[] whole =
-          state.version5OrNull.parts.add(context.client(), part, context.timestampMicros());
+      byte[] whole = state.parts.add(context.client(), part, context.timestampMicros());
       if (whole == null || whole.length == 0) {
         return whole == null ? new SqlReply.Deferred() : new SqlReply.Done();
       }
@@ -124,10 +117,9 @@ final class Transactions {
           || (lease == null && !Arrays.equals(certificate.previous(), Certificate.start()))) {
         return SqlReply.Failed.of("08P01", "a commit carries all effects of its transaction");
       } else if (!verification.isCertified(
-          context.client(), certificate, context.instance(), state.membersOrNull())) {
+          context.client(), certificate, context.instance(), state.members)) {
         verification
-            .falseEndorsers(
-                context.client(), certificate, context.instance(), state.membersOrNull())
+            .falseEndorsers(context.client(), certificate, context.instance(), state.members)
             .findFirst()
             .ifPresent(
                 replica ->
@@ -142,7 +134,7 @@ final class Transactions {
       Effect effect = publication.effect();
       changed(effect, context.timestampMicros());
       // Replicas have updated these rows, or removed and inserted them. Their engines would treat a
-      // transaction of an earlier client differently.
+      // transaction on an ordered snapshot differently.
       database
           .locks()
           .add(
@@ -171,8 +163,8 @@ final class Transactions {
   void send(List<Notification> notifications) {
     if (!notifications.isEmpty()) {
       Set<Notification> distinct = new LinkedHashSet<>(notifications);
-      database.notifications().add(state.version5OrNull.notified, distinct);
-      state.version5OrNull.notified += distinct.size();
+      database.notifications().add(state.notified, distinct);
+      state.notified += distinct.size();
     }
   }
 
@@ -189,10 +181,8 @@ final class Transactions {
     return new SqlReply.Pinned(mastership.standing(now));
   }
 
-  Numbers numbers() {
-    return database.has(Ability.RECORDED_ROWS)
-        ? database.sequences()
-        : new Counters(database.engine(), state.counters);
+  Sequences numbers() {
+    return database.sequences();
   }
 
   private static SqlReply noSchema(String name) {
@@ -223,44 +213,7 @@ final class Transactions {
     return new SqlReply.Begun(now, mastership.master(), state.epoch);
   }
 
-  SqlReply renew(SqlCommand.Renew renew, MessageContext context, Plan.Circumstances present) {
-    TransactionKey earlier = new TransactionKey(context.client(), renew.earlier());
-    if (renew.commit().length > 0 && !bases.isDraining()) {
-      SqlReply rehearsed = rehearse(earlier, renew.commit(), context);
-      if (rehearsed instanceof SqlReply.Failed) {
-        return rehearsed;
-      }
-    }
-    Plan.Circumstances kept = takeOver(earlier, present);
-    SqlReply reply =
-        begin(
-            new TransactionKey(context.client(), renew.begin().transaction()),
-            renew.begin().schema(),
-            kept,
-            context.timestampMicros());
-    if (reply instanceof SqlReply.Deferred) {
-      state.interrupt(earlier, kept);
-    }
-    return reply;
-  }
-
-  private SqlReply rehearse(TransactionKey key, byte[] encoded, MessageContext context) {
-    try {
-      return SqlCommand.decode(encoded) instanceof SqlCommand.Commit command
-              && command.transaction() == key.number()
-          ? end(key, command, context, true)
-          : SqlReply.Failed.of("08P01", "a renewal carries the commit of its earlier transaction");
-    } catch (RefusedException e) {
-      return OrderedCommands.malformed(e);
-    }
-  }
-
   SqlReply commit(TransactionKey key, SqlCommand.Commit command, MessageContext context) {
-    return end(key, command, context, false);
-  }
-
-  private SqlReply end(
-      TransactionKey key, SqlCommand.Commit command, MessageContext context, boolean rehearses) {
     long now = context.timestampMicros();
     OpenTransactions.Open ending = open.get(key);
     if (ending == null) {
@@ -269,16 +222,12 @@ final class Transactions {
     SpeculativeTransaction.Beginning beginning = ending.transaction().beginning();
     // Under a lease, the only connection is not free for an analysis yet.
     boolean vouched =
-        state.grantOrNull() != null
+        state.grant != null
             || !command.written().isEmpty()
             || !Weights.areLimited(database, beginning.schema(), command.claims());
     if (vouched
         && !verification.isVouchedFor(
-            key.client(),
-            beginning.position(),
-            command,
-            context.instance(),
-            state.membersOrNull())) {
+            key.client(), beginning.position(), command, context.instance(), state.members)) {
       return new SqlReply.Failed(SqlFailure.untried());
     }
     open.seize(ending);
@@ -291,18 +240,18 @@ final class Transactions {
             vouched,
             ending.version() != state.version);
     database.locks().announce(ending.transaction().locks());
-    Commit.Verdict verdict = rehearses ? commit.rehearse() : commit.carryOut();
+    Commit.Verdict verdict = commit.carryOut();
     if (verdict == Commit.Verdict.FALSE) {
       // Somebody lies: the master, or this client. It is believed as often as others are.
       mastership.suspect(key.client(), now);
     }
-    if (rehearses || verdict == Commit.Verdict.CONFLICT) {
-      state.interrupt(key, beginning.circumstances());
+    if (verdict == Commit.Verdict.CONFLICT) {
+      state.interruptions.add(key, beginning.circumstances());
     } else if (verdict == Commit.Verdict.CHANGED) {
       changed(commit.effect(), now);
     }
     database.locks().announce(Set.of());
-    if (verdict == Commit.Verdict.UNAPPLIED && database.has(Ability.SESSION_SCOPES)) {
+    if (verdict == Commit.Verdict.UNAPPLIED) {
       return UNAPPLIED;
     }
     return verdict.failureOrNull() == null
@@ -322,11 +271,8 @@ final class Transactions {
         SchemaChanges.Prepared definition =
             changes.prepare(execute.schema(), only.statement().sql(), circumstances);
         if (definition != null) {
-          Set<String> tables =
-              database.has(Ability.COMMITTEE)
-                  ? database.analyzer().tablesChangedBy(only.statement().sql())
-                  : Set.of();
-          return define(changes, definition, tables, circumstances.timestampMicros());
+
+          return define(changes, definition, circumstances.timestampMicros());
         }
       } catch (RefusedSql e) {
         return new SqlReply.Failed(e.failure());
@@ -356,9 +302,8 @@ final class Transactions {
   /**
    * Tables change while nobody uses them: all open transactions are rolled back, on all replicas.
    */
-  private SqlReply define(
-      SchemaChanges changes, SchemaChanges.Prepared definition, Set<String> tables, long now) {
-    boolean isAlone = state.grantOrNull() == null;
+  private SqlReply define(SchemaChanges changes, SchemaChanges.Prepared definition, long now) {
+    boolean isAlone = state.grant == null;
     if (isAlone) {
       endAll();
     }
@@ -367,9 +312,7 @@ final class Transactions {
     try {
       definition.make();
       changed(Effect.NONE, now);
-      if (database.has(Ability.COMMITTEE)) {
-        lastingly(history -> history.addDefinition(tables, state.version));
-      }
+      lastingly(history -> history.addDefinition(state.version));
     } catch (RefusedSql e) {
       reply = new SqlReply.Failed(e.failure());
     } catch (DatabaseBroken e) {
@@ -380,7 +323,7 @@ final class Transactions {
       }
       reply =
           SqlReply.Failed.of(
-              e.getSQLState() == null ? "42000" : e.getSQLState(), database.messageOf(e));
+              e.getSQLState() == null ? "42000" : e.getSQLState(), String.valueOf(e.getMessage()));
     } catch (RuntimeException | StackOverflowError e) {
       reply = new SqlReply.Failed(TransactionRun.stumbled(e));
     }
@@ -393,29 +336,27 @@ final class Transactions {
 
   /**
    * Whether the failure of a definition is its result. Otherwise the other replicas may have made
-   * it, so this one must start again. Logs of earlier rules may hold definitions for which no
-   * replica had memory, and must still replay.
+   * it, so this one must start again.
    */
   private boolean failsEverywhere(SQLException failure) {
     return switch (database.engine().kindOf(failure)) {
       case STATEMENT -> true;
-      case EXHAUSTED ->
-          !database.has(Ability.EXHAUSTION_IS_LOCAL) || database.engine().isLockTableFull(failure);
+      case EXHAUSTED -> database.engine().isLockTableFull(failure);
       case CONFLICT, LOCKED, CANCELLED, FATAL -> false;
     };
   }
 
   /**
-   * Ends a transaction that is to be repeated, under version 4 of the rules. Returns its time and
-   * seed if they are known, or else the present ones.
+   * Ends a transaction that is to be repeated. Returns its time and seed if they are known, or else
+   * the present ones.
    */
   Plan.Circumstances takeOver(TransactionKey key, Plan.Circumstances present) {
     OpenTransactions.Open earlier = open.get(key);
     if (earlier != null) {
-      state.interrupt(key, earlier.transaction().beginning().circumstances());
+      state.interruptions.add(key, earlier.transaction().beginning().circumstances());
       open.abandon(key);
     }
-    return state.version4OrNull.interruptions.take(key, present);
+    return state.interruptions.take(key, present);
   }
 
   /** Ends those of clients, but for the snapshots that a lease spares. */

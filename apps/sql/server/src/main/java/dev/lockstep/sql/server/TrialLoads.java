@@ -3,9 +3,7 @@ package dev.lockstep.sql.server;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.sql.message.TrialLoad;
 import dev.lockstep.sql.server.engine.DatabaseLocale;
-import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.Engine;
-import dev.lockstep.sql.server.engine.H2Engine;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -47,7 +45,6 @@ final class TrialLoads implements AutoCloseable {
   }
 
   private final int self;
-  private final Dialect dialect;
   private final DatabaseLocale locale;
   private final Loader loader;
   private final ExecutorService thread;
@@ -60,13 +57,8 @@ final class TrialLoads implements AutoCloseable {
   private @Nullable Engine scratch;
 
   TrialLoads(
-      int self,
-      Dialect dialect,
-      DatabaseLocale locale,
-      Loader loader,
-      Thread.UncaughtExceptionHandler onError) {
+      int self, DatabaseLocale locale, Loader loader, Thread.UncaughtExceptionHandler onError) {
     this.self = self;
-    this.dialect = dialect;
     this.locale = locale;
     this.loader = loader;
     thread =
@@ -142,7 +134,7 @@ final class TrialLoads implements AutoCloseable {
     String reason = obstacle;
     if (reason != null) {
       warnings.add(
-          "it cannot make a trial load, so the commands in data/service/loaded keep growing: "
+          "it cannot make a trial load, so the commands in data/service/loadable keep growing: "
               + reason);
     }
     return warnings;
@@ -159,16 +151,12 @@ final class TrialLoads implements AutoCloseable {
         }
       }
       Path database = place.resolve("database");
-      if (dialect == Dialect.POSTGRESQL && PostgresServer.installed().isEmpty()) {
+      if (PostgresServer.installed().isEmpty()) {
         keeper.accept(
             checkpoint); // none will ever be tried, and the kept commands must not fill the disk
       }
       TrialLoad result =
-          load(
-              dialect == Dialect.H2
-                  ? H2Engine.inFile(database.resolve("lockstep"))
-                  : PostgresServer.start(database, 0, locale.name()).engine(),
-              checkpoint);
+          load(PostgresServer.start(database, 0, locale.name()).engine(), checkpoint);
       if (result.status() == TrialLoad.Status.LOADED) {
         keeper.accept(checkpoint);
       }

@@ -6,6 +6,7 @@ import dev.lockstep.sql.message.Endorsement;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlDigest;
+import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlVoucher;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.TableInfo;
@@ -34,6 +35,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Verification implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Verification.class);
+  static final SqlReply NO_COMMON_LOCALE =
+      SqlReply.Failed.of("22023", "too few replicas have signed this locale");
+
   private static final int KEPT = 8;
 
   /** Digests that may be asked for and not be done, by all clients and by one. */
@@ -78,11 +82,6 @@ public final class Verification implements AutoCloseable {
   private volatile Thread.UncaughtExceptionHandler onError =
       Thread.currentThread().getThreadGroup();
   private final Map<UUID, Integer> reading = new HashMap<>();
-  private byte[] upgradeSignature;
-  private byte[] upgradeTo3Signature;
-  private byte[] upgradeTo4Signature;
-  private byte[] upgradeTo5Signature;
-  private byte[] upgradeTo6Signature;
   private final Fingerprints fingerprints = new Fingerprints();
 
   /**
@@ -202,10 +201,10 @@ public final class Verification implements AutoCloseable {
   }
 
   /** What follows from a proof. Whether it is one is the same on all replicas. */
-  Judgement judge(SqlCommand.Repair repair, Members membersOrNull) {
+  Judgement judge(SqlCommand.Repair repair, Members members) {
     byte[] statement = SqlDigest.statement(cluster, repair.position(), digestOf(repair.report()));
-    long valid = valid(statement, repair.signatures(), membersOrNull);
-    if (valid <= faults(membersOrNull)) {
+    long valid = valid(statement, repair.signatures(), members);
+    if (valid <= members.faults()) {
       return new Judgement(false, false, "");
     }
     // The digest of this position may still be under way here.
@@ -230,18 +229,13 @@ public final class Verification implements AutoCloseable {
             + " replaced by a copy of theirs; look for who has access to it");
   }
 
-  private int faults(Members membersOrNull) {
-    return membersOrNull == null ? faults : membersOrNull.faults();
-  }
-
-  /** Counts the signatures of members; null stands for the founders. */
-  private long valid(byte[] statement, Map<Integer, byte[]> signatures, Members membersOrNull) {
+  /** Counts the signatures of members. */
+  private long valid(byte[] statement, Map<Integer, byte[]> signatures, Members members) {
     return signatures.entrySet().stream()
         .limit(64)
         .filter(
             each -> {
-              Bytes key =
-                  membersOrNull == null ? Bytes.EMPTY : membersOrNull.keys().get(each.getKey());
+              Bytes key = members.keys().get(each.getKey());
               return key != null
                   && (key.length() == 0
                       ? checker.isValid(each.getKey(), statement, each.getValue())
@@ -257,10 +251,10 @@ public final class Verification implements AutoCloseable {
 
   /** Whether a correct replica vouches for the steps of a transaction that began there. */
   boolean isVouchedFor(
-      UUID client, long position, SqlCommand.Commit commit, long instance, Members membersOrNull) {
+      UUID client, long position, SqlCommand.Commit commit, long instance, Members members) {
     byte[] digest = SqlVoucher.digest(commit.transaction(), commit.claims());
     byte[] statement = SqlVoucher.statement(clusterAt.apply(instance), client, position, digest);
-    return valid(statement, commit.vouchers(), membersOrNull) > faults(membersOrNull);
+    return valid(statement, commit.vouchers(), members) > members.faults();
   }
 
   /** Says that a transaction's statements have had certain effects here. Any thread. */
@@ -295,70 +289,18 @@ public final class Verification implements AutoCloseable {
         .map(Map.Entry::getKey);
   }
 
-  /** Says that this replica can follow version 5. Any thread. */
-  synchronized byte[] signUpgradeTo5() {
-    if (upgradeTo5Signature == null) {
-      upgradeTo5Signature = signer.sign(SqlVoucher.upgradeTo5(cluster));
-    }
-    return upgradeTo5Signature;
+  /** Says which locale this replica's database has. */
+  byte[] signLocale(byte[] digest) {
+    return signer.sign(SqlVoucher.locale(cluster, digest));
   }
 
-  /** Says that this replica can follow version 6. Any thread. */
-  synchronized byte[] signUpgradeTo6() {
-    if (upgradeTo6Signature == null) {
-      upgradeTo6Signature = signer.sign(SqlVoucher.upgradeTo6(cluster));
-    }
-    return upgradeTo6Signature;
-  }
-
-  /** Says that this replica can follow version 2 of the SQL rules. Any thread. */
-  synchronized byte[] signUpgrade() {
-    if (upgradeSignature == null) {
-      upgradeSignature = signer.sign(SqlVoucher.upgrade(cluster));
-    }
-    return upgradeSignature;
-  }
-
-  /** Says that this replica can follow version 3. Any thread. */
-  synchronized byte[] signUpgradeTo3() {
-    if (upgradeTo3Signature == null) {
-      upgradeTo3Signature = signer.sign(SqlVoucher.upgradeTo3(cluster));
-    }
-    return upgradeTo3Signature;
-  }
-
-  /**
-   * Says that this replica can follow version 4, with the locale that it always has. Any thread.
-   */
-  synchronized byte[] signUpgradeTo4(byte[] locale) {
-    if (upgradeTo4Signature == null) {
-      upgradeTo4Signature = signer.sign(SqlVoucher.upgradeTo4(cluster, locale));
-    }
-    return upgradeTo4Signature;
-  }
-
-  /**
-   * Whether a command is an upgrade that all members can follow. A new database does not wait for
-   * those that are down.
-   */
-  boolean allowsUpgrade(SqlCommand command, Members members, boolean isNew, long instance) {
-    byte[] name = clusterAt.apply(instance);
-    long valid =
-        command instanceof SqlCommand.Upgrade upgrade
-            ? valid(SqlVoucher.upgrade(name), upgrade.signatures(), members)
-            : command instanceof SqlCommand.UpgradeTo3 upgrade
-                ? valid(SqlVoucher.upgradeTo3(name), upgrade.signatures(), members)
-                : command instanceof SqlCommand.UpgradeTo4 upgrade
-                    ? valid(
-                        SqlVoucher.upgradeTo4(name, upgrade.locale()),
-                        upgrade.signatures(),
-                        members)
-                    : command instanceof SqlCommand.UpgradeTo5 upgrade
-                        ? valid(SqlVoucher.upgradeTo5(name), upgrade.signatures(), members)
-                        : command instanceof SqlCommand.UpgradeTo6 upgrade
-                            ? valid(SqlVoucher.upgradeTo6(name), upgrade.signatures(), members)
-                            : 0;
-    return valid >= members.size() - (isNew ? members.faults() : 0);
+  /** Whether all members but f have a locale. */
+  boolean isCommon(SqlCommand.RecordLocale locale, Members members, long instance) {
+    return valid(
+            SqlVoucher.locale(clusterAt.apply(instance), locale.digest()),
+            locale.signatures(),
+            members)
+        >= members.size() - members.faults();
   }
 
   private static String difference(String own, String others) {

@@ -5,9 +5,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Watches over statements that the order wants done while transactions ahead of it hold locks. An
- * engine gives up waiting for a lock after a while; but H2 waits for ever, if its holder has gone
- * back to a savepoint before. So when it takes long, all holders lose their locks.
+ * Watches over statements that the order wants done while transactions ahead of it hold locks. When
+ * it takes long, all holders lose their locks.
  */
 final class Watch implements AutoCloseable {
 

@@ -1,9 +1,7 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlCommand;
-import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import java.util.Arrays;
@@ -51,8 +49,7 @@ final class Weights {
 
   /** Whether all replicas get the same error from a step, if it fails. */
   static boolean failsAlike(Database database, String schema, SqlStep step) {
-    return !database.has(Ability.RECORDED_ROWS)
-        || holds(database, schema, step, AnalyzedStep::failsAlike);
+    return holds(database, schema, step, AnalyzedStep::failsAlike);
   }
 
   private static boolean holds(
@@ -71,21 +68,6 @@ final class Weights {
 
   /** Whether a step is limited. */
   static boolean isLimited(Database database, String schema, SqlStep step) {
-    if (database.has(Ability.RECORDED_ROWS)) {
-      return holds(database, schema, step, analyzed -> !analyzed.needsVouchers());
-    }
-    for (SqlStatement statement : step.statements()) {
-      try {
-        if (!database.plan(schema, statement.sql()).limited()) {
-          return false;
-        }
-      } catch (DatabaseBroken e) {
-        throw e;
-      } catch (RefusedSql | RuntimeException | StackOverflowError e) {
-        // It fails before it begins, in the same way again when it is its turn.
-        continue;
-      }
-    }
-    return true;
+    return holds(database, schema, step, analyzed -> !analyzed.needsVouchers());
   }
 }

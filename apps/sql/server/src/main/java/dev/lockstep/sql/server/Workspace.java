@@ -51,7 +51,6 @@ final class Workspace {
   /** The replica's at the first effect. */
   private long tenure;
 
-  private boolean commitsUnprepared;
   private long aliveNanos = System.nanoTime();
 
   Workspace(PostgresWorkspaces engines, WorkspaceHost host) {
@@ -114,14 +113,9 @@ final class Workspace {
     return tenure == host.tenure();
   }
 
-  /** An earlier client commits what was endorsed without preparing it. */
-  void onEndorsed(boolean followsVersion6) {
-    commitsUnprepared |= !followsVersion6;
-  }
-
   /** Before locks are freed although its client may still commit it. */
   void giveUpLocks() {
-    if (hasTenure() && (commitsUnprepared || isPrepared())) {
+    if (hasTenure() && isPrepared()) {
       host.endTenure();
     }
   }

@@ -95,7 +95,7 @@ final class WorkspaceRequest {
       workspace.undoAll();
       return Reply.of(request, State.LOST);
     } else if (request.work() instanceof Run run) {
-      return endorsed(run(run, version), header.followsVersion6() && run.call().isLast());
+      return endorsed(run(run, version), run.call().isLast());
     }
     return Reply.of(request, State.DONE);
   }
@@ -125,7 +125,7 @@ final class WorkspaceRequest {
       workspace.undoAll();
       return Reply.of(request, State.AGAIN);
     }
-    workspace.onEndorsed(request.header().followsVersion6());
+
     long tenure = workspace.hasTenure() ? host.tenure() : Endorsement.NO_TENURE;
     return new Reply(
         reply.state(),
@@ -140,7 +140,7 @@ final class WorkspaceRequest {
       if (certificate.transaction() != request.header().transaction()
           || !Arrays.equals(certificate.previous(), workspace.digest())
           || !verification.isCertified(
-              client, certificate, Long.MAX_VALUE, database.state().membersOrNull())) {
+              client, certificate, Long.MAX_VALUE, database.state().members)) {
         return State.GONE;
       }
       effects = StatementEffect.of(certificate);

@@ -96,8 +96,7 @@ final class WorkspaceStatement {
       AnalyzedStep step = AnalyzedStep.byText(database, call.schema(), checked);
       StepChecks.check(
           step,
-          header.isReadOnly() ? TransactionRun.Role.READ_ONLY : TransactionRun.Role.SPECULATIVE,
-          true);
+          header.isReadOnly() ? TransactionRun.Role.READ_ONLY : TransactionRun.Role.SPECULATIVE);
       if (step.has(Trait.LOCKS_TABLE)
           && (step.batch() || header.isolation() != Isolation.READ_COMMITTED)) {
         throw new RefusedSql(
@@ -385,7 +384,7 @@ final class WorkspaceStatement {
       throws SQLException {
     RowChanges rows = trace.rows();
     List<SequenceMove> moves =
-        header.followsVersion6() && !header.isAlone() ? SequenceUse.takeMoves(rows) : List.of();
+        header.leavesSequences() && !header.isAlone() ? SequenceUse.takeMoves(rows) : List.of();
     boolean writes =
         !rows.tables().isEmpty() || !rows.sequences().isEmpty() || !trace.notifications().isEmpty();
     boolean hasEffect =
@@ -499,7 +498,7 @@ final class WorkspaceStatement {
           step,
           "40001".equals(e.getSQLState())
               ? SqlFailure.conflict()
-              : new SqlFailure(String.valueOf(e.getSQLState()), 0, database.messageOf(e)));
+              : new SqlFailure(String.valueOf(e.getSQLState()), 0, String.valueOf(e.getMessage())));
     }
     // It may have failed on a value that was not reserved for it.
     Reply request = accountOrNull(step, checked, engine, before, new RowChanges());

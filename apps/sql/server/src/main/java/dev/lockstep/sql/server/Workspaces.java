@@ -586,7 +586,8 @@ final class Workspaces implements AutoCloseable {
   // ---- for the order
 
   /**
-   * A command is over, and requests go on. The standing is null without {@link Ability#COMMITTEE}.
+   * A command is over, and requests go on. The standing is null while the database awaits its
+   * migration.
    */
   synchronized void resume(@Nullable Standing now, @Nullable SchemaLease lease) {
     standing = now;

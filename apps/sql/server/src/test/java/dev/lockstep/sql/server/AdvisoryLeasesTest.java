@@ -7,11 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlCommand.Lock.Action;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.server.engine.Dialect;
-import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +15,7 @@ class AdvisoryLeasesTest {
   private static final UUID BOB = new UUID(0, 2);
   private static final String DONE = "done";
 
-  private ReplicatedState state = new ReplicatedState();
+  private ReplicatedState state = new ReplicatedState(Members.numbered(4, 1));
 
   private String ask(UUID client, Action action, long key, long now) {
     SqlReply reply =
@@ -33,7 +28,7 @@ class AdvisoryLeasesTest {
     assertThat(ask(ALICE, Action.TAKE, 1, 0)).isEqualTo(DONE);
     assertThat(ask(BOB, Action.GIVE_UP, 1, 0)).isEqualTo(NOT_HELD);
     assertThat(ask(ALICE, Action.KEEP, 1, 10)).isEqualTo(DONE);
-    state = ReplicatedState.decode(new Base.Head(state.encode(), 1), Dialect.H2);
+    state = ReplicatedState.decode(state.encode());
     assertThat(ask(BOB, Action.TAKE, 1, LEASE_MICROS + 10)).isEqualTo(NOT_HELD);
     assertThat(ask(BOB, Action.TAKE, 1, LEASE_MICROS + 11)).isEqualTo(DONE);
   }
@@ -61,17 +56,6 @@ class AdvisoryLeasesTest {
     UUID another = new UUID(1, 0);
     assertThat(ask(another, Action.TAKE, -1, 0)).isEqualTo("54000");
     assertThat(ask(another, Action.TAKE, -1, LEASE_MICROS + 1)).isEqualTo(DONE);
-  }
-
-  @Test
-  void aCheckpointFromBeforeThereWereLocksIsRead() throws Exception {
-    state.version = 9;
-    byte[] now = state.encode();
-    byte[] then = Arrays.copyOf(now, now.length - Integer.BYTES);
-    byte[] file =
-        ByteBuffer.allocate(8 + then.length).putInt(1).putInt(then.length).put(then).array();
-    byte[] read = Base.readHead(new DataInputStream(new ByteArrayInputStream(file))).state();
-    assertThat(ReplicatedState.decode(new Base.Head(read, 1), Dialect.H2).version).isEqualTo(9);
   }
 
   @Test

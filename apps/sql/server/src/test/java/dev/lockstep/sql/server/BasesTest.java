@@ -16,12 +16,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Tag("integration")
 class BasesTest {
   /** A checkpoint is written on its own thread, while later commands are executed. */
   @Test
   @Timeout(60)
   void aSchemaChangeWaitsForTheCheckpointOfAnEarlierBase() throws Exception {
-    try (LoneReplica replica = LoneReplica.onH2(null)) {
+    try (LoneReplica replica = LoneReplica.start(null)) {
       replica.run("CREATE TABLE t (id INT PRIMARY KEY)", "INSERT INTO t VALUES (1)");
       Snapshot checkpoint = replica.service.snapshot();
       String padding = " -- " + "x".repeat(900_000);
@@ -53,7 +54,7 @@ class BasesTest {
   @Test
   @Tag("slow")
   void aBaseEndsAfterManyRows() throws Exception {
-    try (LoneReplica replica = LoneReplica.onH2(null).upgraded()) {
+    try (LoneReplica replica = LoneReplica.start(null)) {
       replica.run("create table t (id int primary key)");
       String rows =
           IntStream.range(0, 5001).mapToObj(id -> "(" + id + ")").collect(Collectors.joining(","));
@@ -69,7 +70,7 @@ class BasesTest {
 
   @Test
   void aBaseEndsAtTheFirstCommandAfterItsAge() throws Exception {
-    try (LoneReplica replica = LoneReplica.onH2(null).upgraded()) {
+    try (LoneReplica replica = LoneReplica.start(null)) {
       replica.run("create table t (id int)", "insert into t values (1)");
       replica.clockMicros += Bases.AGE_MICROS_MAX;
       replica.run("insert into t values (2)");
@@ -79,8 +80,8 @@ class BasesTest {
 
   @Test
   void anOldBaseEndsWithoutEndingATransaction() throws Exception {
-    try (LoneReplica replica = LoneReplica.onH2(null).upgraded();
-        LoneReplica copy = LoneReplica.onH2(null)) {
+    try (LoneReplica replica = LoneReplica.start(null);
+        LoneReplica copy = LoneReplica.start(null)) {
       replica.run("create table t (id int)", "insert into t values (1)");
       replica.clockMicros += Bases.PAUSE_PERIOD_MICROS;
       SqlCommand.Commit open = replica.prepare(1, "insert into t values (2)");

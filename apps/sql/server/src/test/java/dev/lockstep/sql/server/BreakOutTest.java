@@ -7,28 +7,30 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
+import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.engine.Engine;
-import dev.lockstep.sql.server.engine.H2Engine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Neither a client nor a replica gets SQL past the planner and into another's engine. */
+@Tag("integration")
 class BreakOutTest {
   private Engine engine;
   private SqlService service;
 
   @BeforeEach
   void start() throws Exception {
-    engine = H2Engine.inMemory("break-out");
+    engine = Scratch.engine();
     service =
         TestServices.on(
             engine,
@@ -53,7 +55,7 @@ class BreakOutTest {
       })
   void aClientHidesNothingWhereTheEngineWouldFindIt(String sql) throws Exception {
     order(sql);
-    assertThat(engine.schemas()).doesNotContain("HIDDEN");
+    assertThat(engine.schemas()).doesNotContain("hidden");
   }
 
   /** A state is taken up before others have vouched for it. */
@@ -61,28 +63,26 @@ class BreakOutTest {
   @ValueSource(
       strings = {
         "CREATE TABLE t (v INT); CREATE SCHEMA hidden",
-        "EXECUTE IMMEDIATE 'CREATE SCHEMA hidden'"
+        "DO 'BEGIN CREATE SCHEMA hidden; END'"
       })
   void aStateDefinesNothingThatAClientCouldNot(String sql) throws Exception {
-    ReplicatedState forged = new ReplicatedState();
-    forged.define("", sql);
-    Base base =
-        new Base(
-            new Base.Head(forged.encode(), 1), engine.begin("", Engine.Patience.SHORT), List.of());
+    ReplicatedState forged = new ReplicatedState(Members.numbered(4, 1));
+    forged.define(
+        new Definition("", sql, "", Map.of(), new Plan.Circumstances(0, 0)), Footprint.LASTING);
+    Base base = new Base(forged.encode(), engine.begin("", Engine.Patience.SHORT), List.of());
     byte[] state = bytes(base.snapshot());
     base.retire();
 
     assertThatThrownBy(() -> service.restore(new ByteArrayInputStream(state)))
         .isInstanceOf(IOException.class);
-    assertThat(engine.schemas()).doesNotContain("HIDDEN");
+    assertThat(engine.schemas()).doesNotContain("hidden");
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {
         "CREATE TABLE u AS SELECT v, NOW() n, REPEAT('a', 2) r FROM t ORDER BY v LIMIT 1",
-        "CREATE TABLE u AS SELECT RAND() r",
-        "CREATE VIEW u AS SELECT LPAD(v, 3) p FROM t",
+        "CREATE VIEW u AS SELECT LPAD(v::text, 3) p FROM t",
         "TRUNCATE TABLE t"
       })
   void whatAClientHasDefinedIsTakenUp(String sql) throws Exception {
@@ -102,7 +102,7 @@ class BreakOutTest {
   }
 
   private SqlReply order(String sql) throws Exception {
-    SqlStep step = new SqlStep.Execute(SqlStatement.of(sql), List.of());
+    SqlStep step = Scratch.step(sql);
     MessageContext context =
         new MessageContext(new MessageContext.BatchContext(1, 0, 0, 1, 0), new UUID(1, 2), 1, 1, 0);
     return SqlReply.decode(

@@ -22,19 +22,12 @@ import dev.lockstep.sql.message.SqlCommand.MoveSequences;
 import dev.lockstep.sql.message.SqlCommand.Part;
 import dev.lockstep.sql.message.SqlCommand.Pin;
 import dev.lockstep.sql.message.SqlCommand.Publish;
-import dev.lockstep.sql.message.SqlCommand.Renew;
 import dev.lockstep.sql.message.SqlCommand.Repair;
 import dev.lockstep.sql.message.SqlCommand.Replace;
 import dev.lockstep.sql.message.SqlCommand.Reserve;
 import dev.lockstep.sql.message.SqlCommand.Rollback;
-import dev.lockstep.sql.message.SqlCommand.Rules;
 import dev.lockstep.sql.message.SqlCommand.SharedLock;
 import dev.lockstep.sql.message.SqlCommand.Suspect;
-import dev.lockstep.sql.message.SqlCommand.Upgrade;
-import dev.lockstep.sql.message.SqlCommand.UpgradeTo3;
-import dev.lockstep.sql.message.SqlCommand.UpgradeTo4;
-import dev.lockstep.sql.message.SqlCommand.UpgradeTo5;
-import dev.lockstep.sql.message.SqlCommand.UpgradeTo6;
 import dev.lockstep.sql.message.SqlCommand.Verify;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
@@ -56,13 +49,7 @@ class CommandNeedsTest {
   /** By the first of the roles monitor, reader, writer and admin that may send them. */
   private static final List<List<SqlCommand>> TABLE =
       List.of(
-          List.of(
-              new Rules(),
-              new SqlCommand.Properties(),
-              new UpgradeTo3(Map.of()),
-              new UpgradeTo4(HASH, Map.of()),
-              new UpgradeTo5(Map.of()),
-              new UpgradeTo6(Map.of())),
+          List.of(new SqlCommand.Properties()),
           List.of(
               new BeginRead(1, ""),
               new Pin(1, 0),
@@ -80,7 +67,6 @@ class CommandNeedsTest {
               new Repair(1, "", SIGNED),
               LOCK,
               new SharedLock(LOCK),
-              new Renew(1, new Begin(2, ""), new byte[0]),
               new Lease(Lease.Action.TAKE, 1, 0),
               new Publish(new Certificate(1, HASH, List.of(), Map.of()), List.of()),
               new Part(1, 0, 1, new byte[1]),
@@ -88,11 +74,10 @@ class CommandNeedsTest {
               new MoveSequences(List.of()),
               new AskDrawn()),
           List.of(
-              new Upgrade(SIGNED),
-              new UpgradeTo3(SIGNED),
-              new UpgradeTo4(HASH, SIGNED),
-              new UpgradeTo5(SIGNED),
-              new UpgradeTo6(SIGNED),
+              new SqlCommand.RecordLocale(HASH, SIGNED),
+              new SqlCommand.Migrate(
+                  new SqlCommand.RecordLocale(HASH, SIGNED),
+                  Map.of("view v", List.of("CREATE VIEW v AS SELECT 1"))),
               now("/* a /* b */ */ -- c\ndrop table t"),
               now("TRUNCATE t"),
               now("CREATE FUNCTION f(int) RETURNS int RETURN $1")));

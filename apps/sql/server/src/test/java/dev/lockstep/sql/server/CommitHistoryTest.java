@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
-import dev.lockstep.sql.message.Endorsement;
 import dev.lockstep.sql.server.engine.RowChanges;
 import dev.lockstep.sql.server.engine.RowLock;
 import java.util.List;
@@ -16,19 +15,18 @@ import org.junit.jupiter.api.Test;
 class CommitHistoryTest {
   private static final RowLock WRITE = new RowLock("t", RowLock.WHOLE, RowLock.Mode.WRITE);
 
-  private static boolean conflicts(CommitHistory history, long key, long version, long tenure) {
+  private static boolean conflicts(CommitHistory history, long key, long version) {
     RowChanges changes = new RowChanges();
-    changes.locks().add(WRITE.on(key));
-    return history.conflicts(
-        new StatementEffect(version, false, true, false, "", Set.of("t"), changes, List.of()),
-        tenure);
+    changes.locks().add(new RowLock("t", key, RowLock.Mode.UPDATE));
+    return history.missesEarlierHolder(
+        new StatementEffect(version, true, true, false, "", Set.of("t"), changes, List.of()));
   }
 
   @Test
   void onlyOldLocksCountForTheirWholeTable() throws RefusedException {
     CommitHistory written = new CommitHistory();
     for (long version = 1; version <= CommitHistory.RECENT_MAX + 3; version++) {
-      written.add(Set.of(WRITE.on(2 * version + 1)), version, version == 2 ? 5 : 7);
+      written.add(Set.of(WRITE.on(2 * version + 1)), version, 7);
     }
     written.condense(Set.of("t"));
     ByteWriter out = new ByteWriter();
@@ -36,10 +34,8 @@ class CommitHistoryTest {
     CommitHistory history = new CommitHistory();
     history.read(new ByteReader(out.toByteArray()));
 
-    assertThat(conflicts(history, 1, 3, Endorsement.NO_TENURE)).isFalse();
-    assertThat(conflicts(history, 9, 3, Endorsement.NO_TENURE)).isTrue();
-    assertThat(conflicts(history, 1, 2, Endorsement.NO_TENURE)).isTrue();
-    assertThat(conflicts(history, 5, 1, 7)).isTrue();
-    assertThat(conflicts(history, 7, 2, 7)).isFalse();
+    assertThat(conflicts(history, 1, 3)).isFalse();
+    assertThat(conflicts(history, 9, 3)).isTrue();
+    assertThat(conflicts(history, 1, 2)).isTrue();
   }
 }

@@ -14,10 +14,8 @@ import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.message.WrittenRows;
 import dev.lockstep.sql.server.determinism.Plan;
-import dev.lockstep.sql.server.engine.DatabaseLocale;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
-import dev.lockstep.sql.server.engine.H2Engine;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -32,8 +30,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** One replica without a network, which is given the commands of a log. */
 final class LoneReplica implements AutoCloseable {
@@ -74,8 +70,8 @@ final class LoneReplica implements AutoCloseable {
             new Outcomes(data, skipped));
   }
 
-  static LoneReplica onH2(Path data, String... skipped) throws SQLException {
-    return new LoneReplica(H2Engine.inMemory("lone-" + UUID.randomUUID()), data, Set.of(skipped));
+  static LoneReplica start(Path data, String... skipped) throws SQLException {
+    return new LoneReplica(Scratch.engine(), data, Set.of(skipped));
   }
 
   /** The same command at the same position has the same time and seed. */
@@ -93,51 +89,19 @@ final class LoneReplica implements AutoCloseable {
             command.encode(), new MessageContext(batch, client, 1, position, 0)));
   }
 
-  /** As a driver of the first version of the rules sends them; returns the last reply. */
+  /** Orders each as a transaction; returns the last reply. */
   SqlReply run(String... statements) throws RefusedException {
     SqlReply last = null;
     for (String sql : statements) {
-      last =
-          order(
-              new SqlCommand.ExecuteNow("", new SqlStep.Execute(SqlStatement.of(sql), List.of())));
+      last = order(new SqlCommand.ExecuteNow("", Scratch.step(sql)));
     }
     return last;
   }
 
   String rows(String sql) throws RefusedException {
-    StepResult result = ((SqlReply.Result) run(sql)).result();
+    StepResult result = ((SqlReply.Result) run(sql)).result().visible();
     assertThat(result.failureOrNull()).isNull();
     return Arrays.deepToString(((StepResult.Done) result).result().rowsOrNull().rows().toArray());
-  }
-
-  SqlReply upgrade(int signatures) throws RefusedException {
-    return order(
-        new SqlCommand.Upgrade(
-            IntStream.range(0, signatures)
-                .boxed()
-                .collect(Collectors.toMap(id -> id, id -> new byte[1]))));
-  }
-
-  SqlReply upgradeTo3(int signatures) throws RefusedException {
-    return order(
-        new SqlCommand.UpgradeTo3(
-            IntStream.range(0, signatures)
-                .boxed()
-                .collect(Collectors.toMap(id -> id, id -> new byte[1]))));
-  }
-
-  SqlReply upgradeTo4(int signatures) throws RefusedException {
-    return order(
-        new SqlCommand.UpgradeTo4(
-            DatabaseLocale.C.bytes(),
-            IntStream.range(0, signatures)
-                .boxed()
-                .collect(Collectors.toMap(id -> id, id -> new byte[1]))));
-  }
-
-  /** A new database on a PostgreSQL of its own, under version 4 of the rules. */
-  static LoneReplica onPostgres(Path folder) throws Exception {
-    return on(startPostgres(folder));
   }
 
   static PostgresServer startPostgres(Path folder) throws IOException {
@@ -145,25 +109,16 @@ final class LoneReplica implements AutoCloseable {
     return PostgresServer.start(folder, 0);
   }
 
-  /** The same on a given server, which ends with the replica. */
+  /** On a given server, which ends with the replica. */
   static LoneReplica on(PostgresServer server) throws Exception {
-    LoneReplica replica = new LoneReplica(server.engine(), null, Set.of()).upgraded();
-    assertThat(replica.upgradeTo4(4)).isEqualTo(new SqlReply.Done());
-    return replica;
+    return new LoneReplica(server.engine(), null, Set.of());
   }
 
   /** The texts of the definitions that a start repeats. */
   List<String> definitions() {
     return service.speculation().database().state().definitions().stream()
-        .map(ReplicatedState.Definition::sql)
+        .map(Definition::sql)
         .toList();
-  }
-
-  /** Switches a new database to version 3 of the rules. */
-  LoneReplica upgraded() throws RefusedException {
-    upgrade(4);
-    assertThat(upgradeTo3(4)).isEqualTo(new SqlReply.Done());
-    return this;
   }
 
   /** Begins a transaction, and returns the commit for these statements on the present rows. */
@@ -180,9 +135,7 @@ final class LoneReplica implements AutoCloseable {
     List<SqlCommand.Claim> claims = new ArrayList<>();
     Map<Integer, WrittenRows> written = new HashMap<>();
     for (String sql : statements) {
-      SqlStep step =
-          new SqlStep.Checked(
-              new SqlStep.Execute(SqlStatement.of(sql), List.of()), 0, 1 << 20, List.of());
+      SqlStep step = Scratch.step(sql);
       StepResult result = run.next(step, TransactionRun::givenIds);
       assertThat(result.failureOrNull()).isNull();
       if (result instanceof StepResult.Wrote wrote && wrote.rows().length > 0) {

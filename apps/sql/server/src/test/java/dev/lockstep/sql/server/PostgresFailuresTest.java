@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.engine.Engine.FailureKind;
 import dev.lockstep.sql.server.engine.PostgresServer;
@@ -15,7 +14,6 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -75,12 +73,7 @@ class PostgresFailuresTest {
         "create function give_up() returns int language plpgsql as"
             + " $$ begin raise query_canceled; end $$");
     UUID client = new UUID(5, 6);
-    SqlStep step =
-        new SqlStep.Checked(
-            new SqlStep.Execute(SqlStatement.of("select give_up()"), List.of()),
-            0,
-            1 << 20,
-            List.of());
+    SqlStep step = Scratch.step("select give_up()");
     CompletableFuture<SessionMessage.Answer> answer = new CompletableFuture<>();
 
     replica.order(client, new SqlCommand.Begin(1, ""));

@@ -7,23 +7,22 @@ import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.engine.Engine;
-import dev.lockstep.sql.server.engine.H2Engine;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Transactions that only read, whose beginning is asked for and then ordered after all. */
 @Timeout(60)
+@Tag("integration")
 class ReadsTest {
   private static final UUID CLIENT = new UUID(1, 2);
   private static final long READ = 5;
@@ -35,7 +34,7 @@ class ReadsTest {
 
   @BeforeEach
   void start() throws SQLException {
-    engine = H2Engine.inMemory("reads-" + UUID.randomUUID());
+    engine = Scratch.engine();
     service =
         TestServices.on(
             engine,
@@ -56,7 +55,7 @@ class ReadsTest {
   }
 
   private void change(String sql) {
-    SqlStep step = new SqlStep.Execute(SqlStatement.of(sql), List.of());
+    SqlStep step = Scratch.step(sql);
     service.executeOrdered(new SqlCommand.ExecuteNow("", step).encode(), context());
   }
 
@@ -79,7 +78,7 @@ class ReadsTest {
   }
 
   private SessionMessage.Answer count(long number, int index) throws InterruptedException {
-    SqlStep step = new SqlStep.Execute(SqlStatement.of("SELECT COUNT(*) FROM t"), List.of());
+    SqlStep step = Scratch.step("SELECT COUNT(*) FROM t");
     service
         .speculation()
         .operation(

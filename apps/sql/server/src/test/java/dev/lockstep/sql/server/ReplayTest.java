@@ -11,20 +11,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica never serves a replay that differs from what was acknowledged. */
 @Timeout(120)
+@Tag("integration")
 class ReplayTest {
   private static final String UPDATE = "update t set v = v + 1";
 
   @TempDir Path data;
 
   private LoneReplica started(String... skipped) throws Exception {
-    LoneReplica replica = LoneReplica.onH2(data, skipped);
-    replica.upgrade(4);
+    LoneReplica replica = LoneReplica.start(data, skipped);
+
     replica.run("create table t (id int primary key, v int)", "insert into t values (1, 10)");
     return replica;
   }
@@ -80,13 +82,13 @@ class ReplayTest {
   void aCheckpointWhoseCommandsGiveOtherRowsIsNotTakenUp() throws Exception {
     byte[] checkpoint = acknowledgeWhatCannotBeRepeated();
     List<String> messages = new ArrayList<>();
-    try (LoneReplica other = LoneReplica.onH2(null)) {
+    try (LoneReplica other = LoneReplica.start(null)) {
       assertThatThrownBy(() -> other.restore(checkpoint))
           .satisfies(e -> messages.add(e.getMessage()));
     }
 
-    try (LoneReplica skipping = LoneReplica.onH2(null, commandIn(messages.get(0)));
-        LoneReplica unaware = LoneReplica.onH2(null)) {
+    try (LoneReplica skipping = LoneReplica.start(null, commandIn(messages.get(0)));
+        LoneReplica unaware = LoneReplica.start(null)) {
       skipping.restore(checkpoint);
       assertThat(skipping.rows("select v from t order by id")).isEqualTo("[[10], [0]]");
       assertThatThrownBy(() -> unaware.restore(skipping.checkpoint()))

@@ -1,7 +1,6 @@
 package dev.lockstep.sql.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Snapshot;
@@ -12,17 +11,15 @@ import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlResult;
-import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
+import dev.lockstep.sql.message.WrittenRows;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
-import dev.lockstep.sql.server.engine.H2Engine;
-import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -32,7 +29,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * different times have the same rows, and their checkpoints give these back.
  */
 @Timeout(120)
+@Tag("integration")
 class SameEverywhereTest {
   private static final UUID CLIENT = new UUID(1, 2);
   private static final String TIMED =
@@ -52,19 +49,17 @@ class SameEverywhereTest {
   private static final SqlStep BACK =
       new SqlStep.Savepoint(SqlStep.Savepoint.Action.ROLL_BACK_TO, "s");
 
-  @TempDir static Path folder;
   private static Engine postgres;
 
-  private final Engine h2 = H2Engine.inMemory("same");
   private SqlService service;
   private long sequence;
+  private final Map<Integer, WrittenRows> written = new HashMap<>();
 
   @AfterEach
   void end() {
     if (service != null) {
       service.close();
     }
-    h2.close();
   }
 
   @AfterAll
@@ -74,37 +69,11 @@ class SameEverywhereTest {
     }
   }
 
-  private static Engine postgres() throws Exception {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
+  private static Engine postgres() {
     if (postgres == null) {
-      postgres = PostgresServer.start(folder.resolve("pg"), 0).engine();
+      postgres = Scratch.engine();
     }
     return postgres;
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        TIMED + "INSERT INTO lockstep.public.t (id) VALUES (1)",
-        TIMED + "INSERT INTO t SET id = 1",
-        TIMED + "INSERT INTO t VALUES ROW (1, DEFAULT)",
-        TIMED + "MERGE INTO t (id) KEY (id) SELECT 1 at",
-        TIMED
-            + "MERGE INTO t USING DUAL ON at IS NULL WHEN NOT MATCHED THEN INSERT (id) VALUES (1)",
-        TIMED + ROW + "SELECT id FROM FINAL TABLE (UPDATE t SET at = DEFAULT)",
-        "CREATE TABLE t (at TIMESTAMP DEFAULT NOW()); INSERT INTO t VALUES ()",
-        "CREATE TABLE t (at TIMESTAMP DEFAULT NOW()); INSERT INTO t () VALUES ()",
-        "CREATE TABLE t (at TIMESTAMP DEFAULT NOW() DEFAULT ON NULL); INSERT INTO t VALUES (NULL)",
-        "CREATE TABLE t (a INT ARRAY, at TIMESTAMP DEFAULT NOW());"
-            + " INSERT INTO t VALUES (ARRAY[1, 2], DEFAULT)",
-        "CREATE TABLE t (r REAL); INSERT INTO t VALUES (RAND \u0001())",
-        PLAIN + "CREATE TABLE u AS TABLE t UNION ALL VALUES (2, 'b')",
-        "CREATE TABLE z (id INT); INSERT INTO z VALUES (1);"
-            + " CREATE TABLE a (id INT CHECK (id IN (SELECT id FROM z))); INSERT INTO a VALUES (1)",
-        "CREATE TABLE z (g INT GENERATED ALWAYS AS (1)); INSERT INTO z DEFAULT VALUES"
-      })
-  void onH2(String statements) throws Exception {
-    assertTheSame(h2, statements);
   }
 
   @Tag("slow")
@@ -133,7 +102,7 @@ class SameEverywhereTest {
   /** Its reader would hold locks that nobody knows of. */
   @Test
   void noViewLocks() throws Exception {
-    start(h2, PLAIN);
+    start(postgres(), PLAIN);
     assertThat(execute("CREATE VIEW v AS SELECT * FROM t FOR UPDATE"))
         .isInstanceOf(SqlReply.Failed.class);
   }
@@ -149,7 +118,7 @@ class SameEverywhereTest {
 
   @Test
   void aSchemaThatIsNotThereIsNotUsedToJudgeWhatFollows() throws Exception {
-    start(h2, PLAIN);
+    start(postgres(), PLAIN);
     order(new SqlCommand.Begin(7, ""));
     List<SqlCommand.Claim> claims =
         speculate(7, 0, SAVEPOINT, new SqlStep.UseSchema("NOPE"), BACK, step("SELECT 1 LIMIT 1"));
@@ -158,7 +127,7 @@ class SameEverywhereTest {
 
   @Test
   void aTransactionCannotHideItsLocksBehindOneThatReads() throws Exception {
-    start(h2, PLAIN);
+    start(postgres(), PLAIN);
     order(new SqlCommand.Begin(7, ""));
     speculate(7, 0, step("UPDATE t SET s = 'b'"));
     order(new SqlCommand.BeginRead(7, ""));
@@ -168,7 +137,7 @@ class SameEverywhereTest {
   /** Only replicas that were sent the first attempt would find it. */
   @Test
   void aSavepointOfAnEarlierAttemptIsGone() throws Exception {
-    start(h2, PLAIN);
+    start(postgres(), PLAIN);
     order(new SqlCommand.Begin(7, ""));
     speculate(7, 0, SAVEPOINT);
     byte[] done = ResultHash.of(new StepResult.Done(SqlResult.ofCount(0), Ordering.NONE));
@@ -218,22 +187,28 @@ class SameEverywhereTest {
 
   private List<SqlCommand.Claim> speculate(long id, int attempt, SqlStep... steps) {
     List<SqlCommand.Claim> claims = new ArrayList<>();
+    written.clear();
     for (SqlStep step : steps) {
       CompletableFuture<SessionMessage.Answer> answer = new CompletableFuture<>();
       SessionMessage.Operation operation =
           new SessionMessage.Operation(id, attempt, claims.size(), true, step);
       service.speculation().operation(CLIENT, operation, 100, answer::complete);
-      claims.add(new SqlCommand.Claim(step, ResultHash.of(answer.join().result())));
+      StepResult result = answer.join().result();
+      if (result instanceof StepResult.Wrote wrote && wrote.rows().length > 0) {
+        written.put(claims.size(), new WrittenRows(ResultHash.withoutRows(wrote), wrote.rows()));
+      }
+      claims.add(new SqlCommand.Claim(step, ResultHash.of(result)));
     }
     return claims;
   }
 
   private SqlReply commit(long id, List<SqlCommand.Claim> claims) throws Exception {
-    return order(new SqlCommand.Commit(id, claims, Map.of(0, new byte[1], 1, new byte[1])));
+    return order(
+        new SqlCommand.Commit(id, claims, Map.of(0, new byte[1], 1, new byte[1]), written));
   }
 
   private static SqlStep step(String sql) {
-    return new SqlStep.Execute(SqlStatement.of(sql), List.of());
+    return Scratch.step(sql);
   }
 
   private SqlReply execute(String sql) throws Exception {

@@ -6,12 +6,9 @@ import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlCommand.Lease;
 import dev.lockstep.sql.message.SqlCommand.Lease.Action;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.message.SqlStatement;
-import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,7 +35,7 @@ class SchemaLeaseTest {
 
   @BeforeAll
   static void start() throws Exception {
-    replica = LoneReplica.onPostgres(folder.resolve("one"));
+    replica = LoneReplica.start(null);
     replica.run(
         "create table price (id serial primary key)", "insert into price values (-1), (-2)");
     filled = replica.checkpoint();
@@ -62,7 +59,7 @@ class SchemaLeaseTest {
   }
 
   private static SqlCommand statement(String sql) {
-    return new SqlCommand.ExecuteNow("", new SqlStep.Execute(SqlStatement.of(sql), List.of()));
+    return new SqlCommand.ExecuteNow("", Scratch.step(sql));
   }
 
   private static void inLease(String... statements) throws Exception {
@@ -144,7 +141,11 @@ class SchemaLeaseTest {
   private static String valueInLease(String sql) throws Exception {
     SqlReply reply = replica.order(new Lease(Action.RUN, 1, 0, statement(sql).encode()));
     return Arrays.toString(
-        ((StepResult.Done) ((SqlReply.Result) reply).result()).result().rowsOrNull().rows().get(0));
+        ((StepResult.Done) ((SqlReply.Result) reply).result().visible())
+            .result()
+            .rowsOrNull()
+            .rows()
+            .get(0));
   }
 
   @Test

@@ -3,20 +3,16 @@ package dev.lockstep.sql.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.sql.message.SessionMessage;
-import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.engine.Engine;
-import dev.lockstep.sql.server.engine.EngineTransaction;
-import dev.lockstep.sql.server.engine.H2Engine;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -25,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What clients send ahead of the order takes bounded memory, whatever they send. */
 @Timeout(60)
+@Tag("integration")
 class SpeculationTest {
   private static final UUID CLIENT = new UUID(1, 1);
   private static final UUID OTHER = new UUID(2, 2);
@@ -39,10 +36,9 @@ class SpeculationTest {
 
   @BeforeEach
   void start() throws SQLException {
-    engine = H2Engine.inMemory("speculation-" + UUID.randomUUID());
-    engine.clear();
+    engine = Scratch.engine();
     database = new Database(engine);
-    database.refresh();
+    database.clear(new ReplicatedState(Members.numbered(1, 0)));
     speculation =
         new Speculation(
             0,
@@ -65,7 +61,7 @@ class SpeculationTest {
   private BlockingQueue<SessionMessage.Answer> send(
       UUID client, long transaction, int index, String sql) {
     BlockingQueue<SessionMessage.Answer> answers = new LinkedBlockingQueue<>();
-    SqlStep step = new SqlStep.Execute(SqlStatement.of(sql), List.of());
+    SqlStep step = Scratch.step(sql);
     speculation.operation(
         client,
         new SessionMessage.Operation(transaction, 0, index, true, step),
@@ -143,51 +139,5 @@ class SpeculationTest {
         .isEmpty();
     assertThat(state(send(CLIENT, 1, 1, "SELECT " + "- ".repeat(50_000) + "1").take()))
         .isEqualTo("54001");
-  }
-
-  /**
-   * Who waits for a lock on H2 cannot be cancelled if the lock is held by a transaction that has
-   * gone back to a savepoint before.
-   */
-  @Test
-  @Tag("integration")
-  void whoCannotBeCancelledIsRolledBackAllTheSame() throws Exception {
-    engine.define("", "CREATE TABLE t (id INT PRIMARY KEY)");
-    engine.define("", "INSERT INTO t VALUES (1)");
-    database.refresh();
-    SpeculativeTransaction holder = begin(1, false);
-    SpeculativeTransaction waits = begin(2, false);
-    assertThat(state(send(CLIENT, 1, 0, "INSERT INTO t VALUES (1)").take())).isEqualTo("23505");
-    holder.beginning().transaction().rewind();
-    EngineTransaction locks = holder.beginning().transaction();
-    locks.execute("UPDATE t SET id = 1", List.of(), 0, SqlStatement.Keys.NONE);
-    assertThat(send(CLIENT, 2, 0, "UPDATE t SET id = 1").poll(500, TimeUnit.MILLISECONDS)).isNull();
-    speculation.expel(waits);
-    waits.rollback();
-  }
-
-  /** The order's own statement meets such a holder. */
-  @Test
-  @Tag("integration")
-  void aStatementOfTheOrderDoesNotWaitForEver() throws Exception {
-    engine.define("", "CREATE TABLE t (id INT PRIMARY KEY)");
-    engine.define("", "INSERT INTO t VALUES (1)");
-    database.refresh();
-    EngineTransaction holder = begin(1, false).beginning().transaction();
-    assertThat(state(send(CLIENT, 1, 0, "INSERT INTO t VALUES (1)").take())).isEqualTo("23505");
-    holder.rewind();
-    holder.execute("UPDATE t SET id = 1", List.of(), 0, SqlStatement.Keys.NONE);
-    EngineTransaction ordered = database.begin("", Engine.Patience.SHORT);
-    Watch watch = speculation.watch();
-    try {
-      assertThat(
-              ordered
-                  .execute("UPDATE t SET id = 1", List.of(), 0, SqlStatement.Keys.NONE)
-                  .updateCount())
-          .isEqualTo(1);
-    } finally {
-      watch.close();
-    }
-    ordered.rollback();
   }
 }

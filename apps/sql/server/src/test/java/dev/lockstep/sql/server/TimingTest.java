@@ -1,21 +1,19 @@
 package dev.lockstep.sql.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
+import dev.lockstep.sql.message.StepResult;
+import dev.lockstep.sql.message.WrittenRows;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
-import dev.lockstep.sql.server.engine.H2Engine;
-import dev.lockstep.sql.server.engine.PostgresServer;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -25,13 +23,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * One replica does the steps of a transaction before another transaction is committed, one after
  * it, and one at its own commit. All must come to the same, for every pair of transactions.
  */
 @Timeout(600)
+@Tag("integration")
 class TimingTest {
   private static final UUID CLIENT = new UUID(1, 2);
   private static final String UNDONE = "savepoint; UPDATE p SET v = 9 WHERE id = 1; back";
@@ -62,6 +60,7 @@ class TimingTest {
   private Engine engine;
   private SqlService service;
   private long sequence;
+  private final Map<Integer, WrittenRows> written = new HashMap<>();
 
   @AfterEach
   void end() {
@@ -72,23 +71,15 @@ class TimingTest {
   }
 
   @Test
-  void someOnH2() throws Exception {
-    start(H2Engine.inMemory("timing"), "");
+  void some() throws Exception {
+    start(Scratch.engine(), "");
     assertThat(differences(List.of(UNDONE, CHILD, DELETE))).isEmpty();
   }
 
   @Test
   @Tag("slow")
-  void allOnH2() throws Exception {
-    start(H2Engine.inMemory("timing"), "ON DELETE CASCADE");
-    assertThat(differences(and("MERGE INTO p KEY (id) VALUES (1, 11)"))).isEmpty();
-  }
-
-  @Test
-  @Tag("slow")
-  void allOnPostgres(@TempDir Path folder) throws Exception {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
-    start(PostgresServer.start(folder.resolve("pg"), 0).engine(), "INITIALLY DEFERRED");
+  void all() throws Exception {
+    start(Scratch.engine(), "INITIALLY DEFERRED");
     assertThat(
             differences(
                 and(
@@ -118,6 +109,7 @@ class TimingTest {
       for (String other : transactions.stream().filter(each -> !each.contains(";")).toList()) {
         for (When master : List.of(When.BEFORE, When.AFTER)) {
           List<SqlCommand.Claim> claims = new ArrayList<>();
+          written.clear();
           if (!outcome(one, other, master, claims)
               .equals(outcome(one, other, When.AT_COMMIT, claims))) {
             found.add(one + " " + master + " " + other);
@@ -141,7 +133,8 @@ class TimingTest {
     if (when == When.AFTER) {
       speculate(id, one, claims);
     }
-    SqlReply reply = order(new SqlCommand.Commit(id, claims, Map.of()));
+    SqlReply reply =
+        order(new SqlCommand.Commit(id, claims, Map.of(0, new byte[1], 1, new byte[1]), written));
     EngineTransaction reader = engine.begin("", Engine.Patience.SHORT);
     String rows = Dump.report(reader, service.speculation().database().tables());
     reader.rollback();
@@ -154,7 +147,11 @@ class TimingTest {
       SessionMessage.Operation operation =
           new SessionMessage.Operation(id, 0, claims.size(), true, step(sql));
       service.speculation().operation(CLIENT, operation, 100, answer::complete);
-      claims.add(new SqlCommand.Claim(step(sql), ResultHash.of(answer.join().result())));
+      StepResult result = answer.join().result();
+      if (result instanceof StepResult.Wrote wrote && wrote.rows().length > 0) {
+        written.put(claims.size(), new WrittenRows(ResultHash.withoutRows(wrote), wrote.rows()));
+      }
+      claims.add(new SqlCommand.Claim(step(sql), ResultHash.of(result)));
     }
   }
 
@@ -162,7 +159,7 @@ class TimingTest {
     return switch (sql) {
       case "savepoint" -> new SqlStep.Savepoint(SqlStep.Savepoint.Action.SET, "s");
       case "back" -> new SqlStep.Savepoint(SqlStep.Savepoint.Action.ROLL_BACK_TO, "s");
-      default -> new SqlStep.Execute(SqlStatement.of(sql), List.of());
+      default -> Scratch.step(sql);
     };
   }
 

@@ -6,7 +6,6 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.sql.message.TrialLoad;
 import dev.lockstep.sql.server.engine.DatabaseLocale;
-import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.testsupport.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -14,11 +13,13 @@ import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
+@Tag("integration")
 class TrialLoadsTest {
   @TempDir Path folder;
 
@@ -64,7 +65,7 @@ class TrialLoadsTest {
 
   @Test
   void aCheckpointThatWouldNotLoadIsFoundWhileTheReplicaRuns() throws Exception {
-    try (LoneReplica replica = LoneReplica.onH2(null).upgraded()) {
+    try (LoneReplica replica = LoneReplica.start(null)) {
       replica.service.hostOn(new Host(folder));
       replica.run("create table t (n int)", "insert into t values (1)");
       assertThat(trial(replica, 1).status()).isEqualTo(TrialLoad.Status.LOADED);
@@ -83,11 +84,7 @@ class TrialLoadsTest {
     Path obstacle = Files.createFile(folder.resolve("file"));
     try (TrialLoads trials =
         new TrialLoads(
-            0,
-            Dialect.H2,
-            DatabaseLocale.C,
-            (engine, file) -> {},
-            Thread.currentThread().getThreadGroup())) {
+            0, DatabaseLocale.C, (engine, file) -> {}, Thread.currentThread().getThreadGroup())) {
       trials.open(obstacle.resolve("trial"));
       awaitEnd(trials, 1);
       assertThat(trials.warnings()).singleElement().asString().contains("cannot make a trial load");

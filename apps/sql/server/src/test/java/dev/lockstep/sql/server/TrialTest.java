@@ -7,15 +7,15 @@ import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
+import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.SqlVoucher;
+import dev.lockstep.sql.message.StepResult;
+import dev.lockstep.sql.message.WrittenRows;
 import dev.lockstep.sql.server.engine.Engine;
-import dev.lockstep.sql.server.engine.H2Engine;
 import java.sql.SQLException;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -23,21 +23,24 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What may take long is ordered in vain, unless a correct replica vouches that it has done it. */
 @Timeout(60)
+@Tag("integration")
 class TrialTest {
   private static final UUID CLIENT = new UUID(1, 2);
   private static final byte[] CLUSTER = {7};
-  private static final String HEAVY = "INSERT INTO t SELECT x FROM SYSTEM_RANGE(1, 3)";
-  private static final SqlStep STEP = new SqlStep.Execute(SqlStatement.of(HEAVY), List.of());
+  private static final String HEAVY = "INSERT INTO t SELECT x FROM generate_series(1, 3) x";
+  private static final SqlStep STEP = Scratch.step(HEAVY);
 
   private Engine engine;
   private Verification verification;
   private SqlService service;
   private long sequence;
+  private Map<Integer, WrittenRows> written;
 
   /** Each replica signs by adding its number. */
   private static byte[] sign(int replica, byte[] statement) {
@@ -48,7 +51,7 @@ class TrialTest {
 
   @BeforeEach
   void start() throws SQLException {
-    engine = H2Engine.inMemory("trial-" + UUID.randomUUID());
+    engine = Scratch.engine();
     verification =
         new Verification(
             0,
@@ -67,7 +70,7 @@ class TrialTest {
   }
 
   private static SqlCommand now(String sql) {
-    return new SqlCommand.ExecuteNow("", new SqlStep.Execute(SqlStatement.of(sql), List.of()));
+    return new SqlCommand.ExecuteNow("", Scratch.step(sql));
   }
 
   private SqlReply order(SqlCommand command) {
@@ -88,7 +91,8 @@ class TrialTest {
   }
 
   private boolean isRefused(SqlCommand command) {
-    return order(command) instanceof SqlReply.Failed failed && failed.failure().isUntried();
+    return order(command) instanceof SqlReply.Failed failed
+        && failed.failure().equals(SqlFailure.untried());
   }
 
   /** Does the step of a transaction ahead of the order, and says what it came to. */
@@ -99,7 +103,9 @@ class TrialTest {
         .speculation()
         .operation(
             CLIENT, new SessionMessage.Operation(transaction, 0, 0, true, STEP), 100, answers::add);
-    return new SqlCommand.Claim(STEP, ResultHash.of(answers.take().result()));
+    StepResult.Wrote wrote = (StepResult.Wrote) answers.take().result();
+    written = Map.of(0, new WrittenRows(ResultHash.withoutRows(wrote), wrote.rows()));
+    return new SqlCommand.Claim(STEP, ResultHash.of(wrote));
   }
 
   @Test
@@ -111,32 +117,30 @@ class TrialTest {
   @Test
   void twoReplicasVouchForATransaction() throws InterruptedException {
     List<SqlCommand.Claim> claims = List.of(begin(5));
-    assertThat(isRefused(new SqlCommand.Commit(5, claims, Map.of()))).isTrue();
+    assertThat(isRefused(new SqlCommand.Commit(5, claims, Map.of(), written))).isTrue();
     SpeculativeTransaction.Trial trial =
         service.speculation().trialOrNull(CLIENT, new SessionMessage.Vouch(5, 0, 1));
     assertThat(trial.digest()).isEqualTo(SqlVoucher.digest(5, claims));
     byte[] own = verification.vouch(CLIENT, trial);
     byte[] others =
         sign(2, SqlVoucher.statement(CLUSTER, CLIENT, trial.position(), trial.digest()));
-    assertThat(isRefused(new SqlCommand.Commit(5, claims, Map.of(0, own)))).isTrue();
-    assertThat(isRefused(new SqlCommand.Commit(5, claims, Map.of(0, own, 1, others)))).isTrue();
-    assertThat(order(new SqlCommand.Commit(5, claims, Map.of(0, own, 2, others))))
+    assertThat(isRefused(new SqlCommand.Commit(5, claims, Map.of(0, own), written))).isTrue();
+    assertThat(isRefused(new SqlCommand.Commit(5, claims, Map.of(0, own, 1, others), written)))
+        .isTrue();
+    assertThat(order(new SqlCommand.Commit(5, claims, Map.of(0, own, 2, others), written)))
         .isInstanceOf(SqlReply.Committed.class);
 
     // The same name and the same steps, but on another snapshot.
     order(now("DELETE FROM t"));
     begin(5);
-    assertThat(isRefused(new SqlCommand.Commit(5, claims, Map.of(0, own, 2, others)))).isTrue();
+    assertThat(isRefused(new SqlCommand.Commit(5, claims, Map.of(0, own, 2, others), written)))
+        .isTrue();
   }
 
   /** Otherwise the client would ask for vouchers until its timeout. */
   @Test
   void abstainsForATransactionThatASchemaChangeHasEnded() throws Exception {
-    Map<Integer, byte[]> signatures = new HashMap<>();
-    for (int replica = 0; replica < 4; replica++) {
-      signatures.put(replica, sign(replica, SqlVoucher.upgrade(CLUSTER)));
-    }
-    assertThat(order(new SqlCommand.Upgrade(signatures))).isInstanceOf(SqlReply.Done.class);
+
     begin(5);
     order(now("CREATE TABLE u (id INT PRIMARY KEY)"));
 

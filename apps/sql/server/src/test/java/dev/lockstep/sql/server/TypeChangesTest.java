@@ -1,19 +1,14 @@
 package dev.lockstep.sql.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.server.engine.PostgresServer;
-import java.nio.file.Path;
-import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,11 +19,8 @@ class TypeChangesTest {
   private static LoneReplica replica;
 
   @BeforeAll
-  static void start(@TempDir Path folder) throws Exception {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
-    replica =
-        new LoneReplica(PostgresServer.start(folder.resolve("db"), 0).engine(), null, Set.of())
-            .upgraded();
+  static void start() throws Exception {
+    replica = LoneReplica.start(null);
   }
 
   @AfterAll

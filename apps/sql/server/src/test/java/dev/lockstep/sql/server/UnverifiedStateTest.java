@@ -6,15 +6,12 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
-import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.engine.Engine;
-import dev.lockstep.sql.server.engine.H2Engine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
@@ -28,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A replica sends nothing from an unverified state over its session endpoint. */
 @Timeout(120)
+@Tag("integration")
 class UnverifiedStateTest {
   private static final UUID CLIENT = new UUID(1, 2);
   private static final long TRANSACTION = 5;
@@ -43,7 +41,7 @@ class UnverifiedStateTest {
 
   @BeforeEach
   void start() throws SQLException, IOException {
-    engine = H2Engine.inMemory("unverified-" + UUID.randomUUID());
+    engine = Scratch.engine();
     service = TestServices.on(engine, verification);
     verification.sendTo((client, digest) -> digests.add(digest));
     genuine = stateAfter("CREATE TABLE t (id INT PRIMARY KEY)", "INSERT INTO t VALUES (1)");
@@ -58,7 +56,7 @@ class UnverifiedStateTest {
   }
 
   private static SqlStep step(String sql) {
-    return new SqlStep.Execute(SqlStatement.of(sql), List.of());
+    return Scratch.step(sql);
   }
 
   private void order(SqlCommand command) {
@@ -90,7 +88,6 @@ class UnverifiedStateTest {
   }
 
   @Test
-  @Tag("integration")
   void aStatementWaitsForVerification() throws Exception {
     install(genuine);
     order(new SqlCommand.Begin(TRANSACTION, ""));
@@ -103,7 +100,6 @@ class UnverifiedStateTest {
 
   /** Later commands may overwrite forged rows, so that the state is verified after all. */
   @Test
-  @Tag("integration")
   void aReadSnapshotOfAnUnverifiedStateIsNeverUsed() throws Exception {
     install(genuine);
     order(new SqlCommand.BeginRead(TRANSACTION, ""));
@@ -143,7 +139,7 @@ class UnverifiedStateTest {
     install(genuine);
     service.onVerified();
     order(new SqlCommand.Verify());
-    assertThat(digests.take().report()).contains("PUBLIC.T").doesNotContain("INVENTED");
+    assertThat(digests.take().report()).contains("public.t").doesNotContain("invented");
   }
 
   /** A replica that has diverged deletes its log, and with it its votes. */
@@ -152,8 +148,8 @@ class UnverifiedStateTest {
     order(new SqlCommand.Verify());
     SqlCommand.Repair repair =
         new SqlCommand.Repair(
-            service.commandsDone(), "PUBLIC.T\tdigest", Map.of(1, new byte[1], 2, new byte[1]));
-    Verification.Judgement judgement = verification.judge(repair, null);
+            service.commandsDone(), "public.t\tdigest", Map.of(1, new byte[1], 2, new byte[1]));
+    Verification.Judgement judgement = verification.judge(repair, Members.numbered(4, 1));
     assertThat(judgement.proved()).isTrue();
     assertThat(judgement.diverged()).isFalse();
   }

@@ -26,7 +26,7 @@ import dev.lockstep.sql.server.SqlReplica;
 import dev.lockstep.sql.server.SqlSettings;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
-import dev.lockstep.sql.server.engine.H2Engine;
+import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -40,7 +40,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -52,10 +51,10 @@ import java.util.stream.Stream;
 
 /**
  * A replicated database in this JVM: real replicas on free ports of the loopback interface, each
- * with a database of its own, H2 in memory unless told otherwise. Nothing of the group is written
- * to disk, unless it is given a {@linkplain Builder#folder folder}. A replica whose database
- * breaks, or is proved to be another one than that of the others, is started again with an empty
- * one and learns its content from them.
+ * with a database of its own, on a PostgreSQL server that this JVM starts from the local
+ * installation. Nothing of the group is written to disk, unless it is given a {@linkplain
+ * Builder#folder folder}. A replica whose database breaks, or is proved to be another one than that
+ * of the others, is started again with an empty one and learns its content from them.
  *
  * <pre>{@code
  * try (LocalSqlCluster cluster = LocalSqlCluster.start();
@@ -200,7 +199,7 @@ public final class LocalSqlCluster implements AutoCloseable {
     start(id, true);
   }
 
-  /** Starts four replicas, of which one may be faulty in any way, on H2. */
+  /** Starts four replicas, of which one may be faulty in any way. */
   public static LocalSqlCluster start() {
     return builder().start();
   }
@@ -214,14 +213,23 @@ public final class LocalSqlCluster implements AutoCloseable {
   public static final class Builder {
     private int replicas = 4;
     private int faults = 1;
-    private IntFunction<Engine> engine =
-        id -> H2Engine.inMemory("r" + id + "-" + UUID.randomUUID());
+    private IntFunction<Engine> engine = scratch(PostgresServer.scratchName());
     private SqlSettings sql = SqlSettings.defaults();
     private Limits limits = limits();
     private long checkpointPeriod = 1_000;
     private Path folderOrNull;
 
     private Builder() {}
+
+    private static IntFunction<Engine> scratch(String name) {
+      return id -> {
+        try {
+          return PostgresServer.scratch(id, name).engine();
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      };
+    }
 
     private static Limits limits() {
       Limits defaults = Limits.defaults(View.RequestAuthentication.VOUCHED);

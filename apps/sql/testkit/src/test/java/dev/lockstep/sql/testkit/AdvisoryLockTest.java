@@ -1,8 +1,8 @@
 package dev.lockstep.sql.testkit;
 
-import static dev.lockstep.sql.testkit.SessionContract.assertState;
-import static dev.lockstep.sql.testkit.SessionContract.run;
-import static dev.lockstep.sql.testkit.SessionContract.value;
+import static dev.lockstep.sql.testkit.SessionTest.assertState;
+import static dev.lockstep.sql.testkit.SessionTest.run;
+import static dev.lockstep.sql.testkit.SessionTest.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,10 +18,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Advisory locks, and what else programs for PostgreSQL ask of their sessions. */
 @Timeout(120)
 @Tag("integration")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class AdvisoryLockTest {
   private static final String TRY = "SELECT pg_try_advisory_xact_lock(1)";
 
@@ -64,9 +66,11 @@ class AdvisoryLockTest {
   }
 
   @Test
-  void anotherFormIsRefusedWithTheOneThatWorks() {
+  void inAReadOnlyTransactionAnotherFormIsRefused() throws SQLException {
+    one.setReadOnly(true);
+    one.setAutoCommit(false);
     assertThatThrownBy(() -> run(one, "SELECT pg_advisory_xact_lock(1, 2)"))
-        .hasMessageContaining("such as SELECT pg_advisory_lock(?)");
+        .hasMessageContaining("need a transaction that is not read-only");
   }
 
   @Test
@@ -99,8 +103,8 @@ class AdvisoryLockTest {
     run(one, "SET ROLE '" + value(one, "SELECT CURRENT_USER") + "'");
     assertState("0A000", () -> run(one, "SET ROLE 'another'"));
     run(one, "CREATE SCHEMA s");
-    run(one, "SELECT set_config('search_path', ?, false)", "\"S\", public");
-    assertThat(value(one, "SHOW search_path")).isEqualTo("S");
+    run(one, "SELECT set_config('search_path', ?, false)", "\"s\", public");
+    assertThat(value(one, "SHOW search_path")).isEqualTo("s");
   }
 
   @Test

@@ -1,17 +1,16 @@
 package dev.lockstep.sql.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.message.SqlStatement;
-import dev.lockstep.sql.server.engine.PostgresServer;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -20,18 +19,14 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(90)
 @Tag("integration")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class CheckpointInMigrationTest {
   private static final int PERIOD = 10;
 
   @Test
   void aStatementSucceedsWhereverTheCheckpointFalls(@TempDir Path folder) throws SQLException {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
     try (LocalSqlCluster cluster =
-            LocalSqlCluster.builder()
-                .size(1, 0)
-                .checkpointPeriod(PERIOD)
-                .engine(id -> PostgresSessionTest.engine(folder, id))
-                .start();
+            LocalSqlCluster.builder().size(1, 0).checkpointPeriod(PERIOD).start();
         SqlSession session = cluster.newClient(SqlClientSettings.defaults()).openSession()) {
       run(session, "CREATE TABLE t (id int PRIMARY KEY)");
       run(session, "INSERT INTO t VALUES (0)");

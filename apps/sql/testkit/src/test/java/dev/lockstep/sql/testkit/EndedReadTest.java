@@ -13,10 +13,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /** A checkpoint can end a read at several replicas. The client need not hear of it from all. */
 @Timeout(90)
 @Tag("integration")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class EndedReadTest {
   private static final StepResult ENDED =
       new StepResult.Failed(new SqlFailure("40001", SqlFailure.ENDED_BY_GROUP, "run it again"));

@@ -1,14 +1,13 @@
 package dev.lockstep.sql.testkit;
 
-import static dev.lockstep.sql.testkit.SessionContract.assertState;
-import static dev.lockstep.sql.testkit.SessionContract.run;
-import static dev.lockstep.sql.testkit.SessionContract.value;
+import static dev.lockstep.sql.testkit.SessionTest.assertState;
+import static dev.lockstep.sql.testkit.SessionTest.run;
+import static dev.lockstep.sql.testkit.SessionTest.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
-import dev.lockstep.sql.client.SqlVariant;
 import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -16,10 +15,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /** A client sends what no good one sends. Databases of correct replicas must outlive it. */
 @Timeout(180)
 @Tag("integration")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class HostileClientTest {
   private LocalSqlCluster cluster;
   private SqlSession session;
@@ -27,8 +28,7 @@ class HostileClientTest {
   @BeforeEach
   void start() throws SQLException {
     cluster = LocalSqlCluster.start();
-    SqlClient client =
-        cluster.newClient(new SqlClientSettings(SqlVariant.OPTIMISED, 60_000, 60_000, 16));
+    SqlClient client = cluster.newClient(new SqlClientSettings(60_000, 60_000, 16));
     session = client.openSession();
     run(session, "CREATE TABLE t (id INT PRIMARY KEY, v INT)");
     run(session, "INSERT INTO t VALUES (1, 10), (2, 20)");
@@ -51,13 +51,14 @@ class HostileClientTest {
 
   @Test
   void aSchemaThatIsNotThereIsRefused() throws SQLException {
-    for (String schema : List.of("NOWHERE", "no\"where", "INFORMATION_SCHEMA")) {
+    for (String schema : List.of("NOWHERE", "no\"where", "information_schema")) {
       session.setSchema(schema);
       assertState("3F000", () -> run(session, "SELECT 1"));
       assertState("3F000", () -> run(session, "INSERT INTO t VALUES (3, 30)"));
       assertState("3F000", () -> run(session, "CREATE TABLE u (id INT)"));
       session.setAutoCommit(false);
       assertState("3F000", () -> run(session, "INSERT INTO t VALUES (3, 30)"));
+      session.rollback();
       session.setAutoCommit(true);
     }
     assertAllLive();

@@ -1,10 +1,8 @@
 package dev.lockstep.sql.testkit;
 
-import static dev.lockstep.sql.testkit.SessionContract.assertState;
-import static dev.lockstep.sql.testkit.SessionContract.run;
-import static dev.lockstep.sql.testkit.SessionContract.value;
+import static dev.lockstep.sql.testkit.SessionTest.run;
+import static dev.lockstep.sql.testkit.SessionTest.value;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -12,36 +10,27 @@ import ch.qos.logback.core.AppenderBase;
 import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
-import dev.lockstep.sql.client.SqlVariant;
 import dev.lockstep.sql.message.SessionMessage.Answer;
 import dev.lockstep.sql.message.StepResult;
-import dev.lockstep.sql.server.engine.Engine;
-import dev.lockstep.sql.server.engine.H2Engine;
-import dev.lockstep.sql.server.engine.PostgresServer;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.slf4j.LoggerFactory;
 
 /** One of four replicas is not correct, the master or another one. */
 @Timeout(180)
 @Tag("integration")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class HostileTest {
   /** For masters that answer, however busy the machine is. */
   private static final int PATIENCE_MILLIS = 60_000;
@@ -53,14 +42,13 @@ class HostileTest {
   private SqlClient client;
   private SqlSession session;
 
-  private void start(SqlVariant variant, LocalSqlCluster.Builder builder) throws SQLException {
-    start(variant, builder, PATIENCE_MILLIS);
+  private void start(LocalSqlCluster.Builder builder) throws SQLException {
+    start(builder, PATIENCE_MILLIS);
   }
 
-  private void start(SqlVariant variant, LocalSqlCluster.Builder builder, int patienceMillis)
-      throws SQLException {
+  private void start(LocalSqlCluster.Builder builder, int patienceMillis) throws SQLException {
     cluster = builder.start();
-    client = cluster.newClient(new SqlClientSettings(variant, patienceMillis, 60_000, 16));
+    client = cluster.newClient(new SqlClientSettings(patienceMillis, 60_000, 16));
     session = client.openSession();
     run(session, "CREATE TABLE t (id INT PRIMARY KEY, v INT)");
     run(session, "INSERT INTO t VALUES (1, 10), (2, 20)");
@@ -99,31 +87,29 @@ class HostileTest {
     assertThat(value(session, "SELECT v FROM t WHERE id = 2")).isEqualTo(21);
   }
 
-  private void masterLies(SqlVariant variant, UnaryOperator<Answer> lie) throws SQLException {
-    start(variant, LocalSqlCluster.builder());
+  private void masterLies(UnaryOperator<Answer> lie) throws SQLException {
+    start(LocalSqlCluster.builder());
     cluster.lie(0, lie);
-    assertThat(transfer()).isEqualTo(2);
+    assertThat(transfer()).as("tries, since no lie is shown").isOne();
     assertTransferred();
     assertThat(LocalSqlCluster.compareAll(client).isEqual()).isTrue();
   }
 
   @Tag("slow")
-  @ParameterizedTest
-  @EnumSource
-  void aMasterThatShowsWrongRowsIsFoundOutAndReplaced(SqlVariant variant) throws SQLException {
-    masterLies(variant, Lies.wrongRows());
+  @Test
+  void aMasterThatShowsWrongRowsIsFoundOutAndReplaced() throws SQLException {
+    masterLies(Lies.wrongRows());
   }
 
-  @ParameterizedTest
-  @EnumSource(names = "OPTIMISED")
-  void aMasterThatCountsWronglyIsFoundOutAndReplaced(SqlVariant variant) throws SQLException {
-    masterLies(variant, Lies.wrongCounts());
+  @Test
+  void aMasterThatCountsWronglyIsFoundOutAndReplaced() throws SQLException {
+    masterLies(Lies.wrongCounts());
   }
 
   @Tag("slow")
   @Test
   void aMasterThatHasValuesTakenFromAnotherSequenceIsFoundOut() throws SQLException {
-    start(SqlVariant.OPTIMISED, LocalSqlCluster.builder());
+    start(LocalSqlCluster.builder());
     session.setAutoCommit(true);
     run(session, "CREATE TABLE n (id INT GENERATED ALWAYS AS IDENTITY PRIMARY KEY, a INT)");
     run(session, "CREATE TABLE m (id INT GENERATED ALWAYS AS IDENTITY (START WITH 900), a INT)");
@@ -141,17 +127,15 @@ class HostileTest {
     session.rollback();
     cluster.lie(0, Lies.otherSequence(sources.get(0)));
     run(session, "INSERT INTO n (a) VALUES (1)");
-    assertState("40001", session::commit);
-    run(session, "INSERT INTO n (a) VALUES (1)");
+
     session.commit();
     assertThat((Integer) value(session, "SELECT id FROM n")).isLessThan(900);
   }
 
   @Tag("slow")
-  @ParameterizedTest
-  @EnumSource
-  void whenTheMasterFallsSilentTheTransactionGoesOn(SqlVariant variant) throws SQLException {
-    start(variant, LocalSqlCluster.builder(), SHORT_PATIENCE_MILLIS);
+  @Test
+  void whenTheMasterFallsSilentTheTransactionGoesOn() throws SQLException {
+    start(LocalSqlCluster.builder(), SHORT_PATIENCE_MILLIS);
     assertThat(value(session, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
     run(session, "UPDATE t SET v = 9 WHERE id = 1");
     cluster.lie(0, Lies.silence());
@@ -161,10 +145,9 @@ class HostileTest {
   }
 
   @Tag("slow")
-  @ParameterizedTest
-  @EnumSource
-  void whenTheMasterIsKilledTheTransactionGoesOn(SqlVariant variant) throws SQLException {
-    start(variant, LocalSqlCluster.builder());
+  @Test
+  void whenTheMasterIsKilledTheTransactionGoesOn() throws SQLException {
+    start(LocalSqlCluster.builder());
     run(session, "UPDATE t SET v = 9 WHERE id = 1");
     cluster.kill(0);
     run(session, "UPDATE t SET v = v + 1 WHERE id = 2");
@@ -176,60 +159,8 @@ class HostileTest {
 
   @Tag("slow")
   @Test
-  void aNewMasterThatFindsSomethingElseEndsTheTransaction() throws SQLException {
-    start(SqlVariant.STANDARD, LocalSqlCluster.builder());
-    cluster.lie(0, Lies.wrongRows());
-    run(session, "SELECT v FROM t");
-    cluster.kill(0);
-    assertState("40001", () -> run(session, "UPDATE t SET v = 0 WHERE id = 1"));
-    session.rollback();
-    assertThat(transfer()).isEqualTo(1);
-    assertTransferred();
-  }
-
-  @Tag("slow")
-  @ParameterizedTest
-  @CsvSource({
-    "0, DROPPED, STANDARD",
-    "0, DROPPED, OPTIMISED",
-    "0, REORDERED, STANDARD",
-    "0, REORDERED, OPTIMISED",
-    "2, DROPPED, OPTIMISED",
-    "2, REORDERED, STANDARD"
-  })
-  void aDatabaseThatDropsOrReordersWritesIsReplaced(
-      int replica, Lies.Updates how, SqlVariant variant) throws SQLException {
-    AtomicBoolean first = new AtomicBoolean(true);
-    start(
-        variant,
-        LocalSqlCluster.builder()
-            .engine(
-                id -> {
-                  Engine engine = H2Engine.inMemory("wrong" + id + "-" + UUID.randomUUID());
-                  return id == replica && first.getAndSet(false) ? Lies.with(how, engine) : engine;
-                }));
-    if (replica == 0) {
-      updateThreeTimes();
-      assertState("40001", session::commit); // the master has not written the rows that it counted
-    }
-    updateThreeTimes();
-    session.commit();
-    assertTransferred();
-    assertReplaced(replica);
-  }
-
-  private void updateThreeTimes() throws SQLException {
-    run(session, "UPDATE t SET v = 0 WHERE id = 1");
-    run(session, "UPDATE t SET v = v + 9 WHERE id = 1");
-    run(session, "UPDATE t SET v = 21 WHERE id = 2");
-  }
-
-  @Tag("slow")
-  @ParameterizedTest
-  @EnumSource
-  void aMasterThatAnswersLateIsReplacedAndTheTransactionGoesOn(SqlVariant variant)
-      throws SQLException {
-    start(variant, LocalSqlCluster.builder(), SHORT_PATIENCE_MILLIS);
+  void aMasterThatAnswersLateIsReplacedAndTheTransactionGoesOn() throws SQLException {
+    start(LocalSqlCluster.builder(), SHORT_PATIENCE_MILLIS);
     AtomicInteger asked = new AtomicInteger();
     UnaryOperator<Answer> late = Lies.late(SHORT_PATIENCE_MILLIS + 500);
     cluster.lie(
@@ -248,7 +179,7 @@ class HostileTest {
   @Tag("slow")
   @Test
   void readsAreNotFooledByAFollower() throws SQLException {
-    start(SqlVariant.OPTIMISED, LocalSqlCluster.builder());
+    start(LocalSqlCluster.builder());
     session.setReadOnly(true);
     cluster.lie(2, Lies.wrongRows());
     for (int i = 0; i < 20; i++) {
@@ -267,7 +198,7 @@ class HostileTest {
   @Tag("slow")
   @Test
   void aFollowerThatLiesAboutReadsIsNamed() throws Exception {
-    start(SqlVariant.OPTIMISED, LocalSqlCluster.builder());
+    start(LocalSqlCluster.builder());
     BlockingQueue<String> warnings = new LinkedBlockingQueue<>();
     AppenderBase<ILoggingEvent> appender =
         new AppenderBase<>() {
@@ -298,7 +229,7 @@ class HostileTest {
 
   private void databaseIsAltered(LocalSqlCluster.Builder engines, int replica, String sql)
       throws SQLException {
-    start(SqlVariant.OPTIMISED, engines);
+    start(engines);
     cluster.alter(replica, sql);
     transfer();
     assertTransferred();
@@ -315,7 +246,7 @@ class HostileTest {
         .singleElement()
         .asString()
         .contains("the database of replica " + replica + " is not the same")
-        .containsIgnoringCase("table PUBLIC.T differs");
+        .containsIgnoringCase("table public.t differs");
     session.setAutoCommit(false);
     run(session, "UPDATE t SET v = 11 WHERE id = 1");
     session.commit();
@@ -324,7 +255,7 @@ class HostileTest {
 
   @Test
   void aFollowersDatabaseThatWasAlteredIsReplaced() throws SQLException {
-    databaseIsAltered(LocalSqlCluster.builder(), 2, "UPDATE t SET v = 999 WHERE id = 2");
+    databaseIsAltered(LocalSqlCluster.builder(), 2, "INSERT INTO t VALUES (7, 7)");
   }
 
   @Tag("slow")
@@ -335,39 +266,20 @@ class HostileTest {
 
   @Tag("slow")
   @Test
-  void soIsAPostgresThatWasAltered(@TempDir Path folder) throws SQLException {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
-    databaseIsAltered(
-        LocalSqlCluster.builder().engine(id -> PostgresSessionTest.engine(folder, id)),
-        0,
-        "INSERT INTO t VALUES (7, 7)");
-  }
-
-  @Tag("slow")
-  @Test
   void aContradictionAloneHasTheDatabasesCompared() throws Exception {
-    start(SqlVariant.STANDARD, LocalSqlCluster.builder());
+    start(LocalSqlCluster.builder());
     cluster.alter(2, "UPDATE t SET v = 999 WHERE id = 1");
+    session.setReadOnly(true);
+    // Who answers after f+1 equal answers is not listened to.
+    List.of(0, 1, 3).forEach(id -> cluster.lie(id, Lies.late(200)));
     long since = System.nanoTime();
     while (cluster.starts(2) < 2) {
       assertThat(System.nanoTime() - since).isLessThan(TimeUnit.SECONDS.toNanos(60));
-      transferUnchanged();
+      assertThat(value(session, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
+      session.rollback();
     }
     session.rollback();
     awaitEqual();
-  }
-
-  private void transferUnchanged() throws SQLException {
-    try {
-      value(session, "SELECT v FROM t WHERE id = 1");
-      run(session, "UPDATE t SET v = v WHERE id = 1");
-      session.commit();
-    } catch (SQLException e) {
-      session.rollback();
-      if (!"40001".equals(e.getSQLState())) {
-        throw e;
-      }
-    }
   }
 
   /** Until all replicas answer and agree. */

@@ -1,14 +1,12 @@
 package dev.lockstep.sql.testkit;
 
-import static dev.lockstep.sql.testkit.SessionContract.run;
-import static dev.lockstep.sql.testkit.SessionContract.value;
+import static dev.lockstep.sql.testkit.SessionTest.run;
+import static dev.lockstep.sql.testkit.SessionTest.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
-import dev.lockstep.sql.client.SqlVariant;
 import dev.lockstep.sql.server.engine.Engine;
-import dev.lockstep.sql.server.engine.H2Engine;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.FileFilter;
 import java.io.IOException;
@@ -19,14 +17,15 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work that no replica may refuse must finish on a table that is larger than the heap. */
 @Timeout(ReplicaJvm.TIMEOUT_SECONDS + 30)
 @Tag("integration")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class LargeTablesTest {
   private static final String COLLECTOR = " -XX:+UseParallelGC -XX:MaxNewSize=24m";
   private static final String RESTART = "checkpoint and restart";
@@ -66,11 +65,10 @@ class LargeTablesTest {
         DELETE);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
+  @Test
   @Tag("release")
-  void aTableWithoutAKeyIsCheckpointedAndLoaded(boolean postgres) throws Exception {
-    String options = "-Xmx192m -Dpostgres=" + postgres + COLLECTOR;
+  void aTableWithoutAKeyIsCheckpointedAndLoaded() throws Exception {
+    String options = "-Xmx192m" + COLLECTOR;
     ReplicaJvm.run(getClass(), folder, options, "400", "500000", "CREATE INDEX ON t (id)", RESTART);
   }
 
@@ -87,9 +85,7 @@ class LargeTablesTest {
             .engine(id -> engineIn(folder))
             .start()) {
       SqlSession session =
-          cluster
-              .newClient(new SqlClientSettings(SqlVariant.OPTIMISED, 300_000, 300_000, 16))
-              .openSession();
+          cluster.newClient(new SqlClientSettings(300_000, 300_000, 16)).openSession();
       run(session, "CREATE TABLE t (id INT NOT NULL, s VARCHAR)");
       for (long done = 0; done < rows; done += ROWS_PER_INSERT) {
         run(
@@ -127,9 +123,7 @@ class LargeTablesTest {
 
   private static Engine engineIn(Path folder) {
     try {
-      return Boolean.getBoolean("postgres")
-          ? PostgresServer.start(folder.resolve("postgres"), 0).engine()
-          : H2Engine.inFile(folder.resolve("lockstep"));
+      return PostgresServer.start(folder.resolve("postgres"), 0).engine();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

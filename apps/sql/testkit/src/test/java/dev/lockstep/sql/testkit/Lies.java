@@ -4,16 +4,16 @@ import dev.lockstep.sql.message.Ordering;
 import dev.lockstep.sql.message.SessionMessage.Answer;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlRows;
-import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.EngineTransaction;
+import dev.lockstep.sql.server.engine.PostgresServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -109,29 +109,6 @@ final class Lies {
     };
   }
 
-  /**
-   * What a database does with the UPDATEs of a transaction, of which it says that they are done.
-   */
-  enum Updates {
-    DROPPED,
-    /** At the commit, the last one first. */
-    REORDERED
-  }
-
-  /** A database that does not update as it says. */
-  static Engine with(Updates how, Engine engine) {
-    return (Engine)
-        Proxy.newProxyInstance(
-            Lies.class.getClassLoader(),
-            new Class<?>[] {Engine.class},
-            (proxy, method, arguments) -> {
-              Object result = invoke(engine, method, arguments);
-              return result instanceof EngineTransaction transaction
-                  ? with(how, transaction)
-                  : result;
-            });
-  }
-
   /** Something to do before a method of an engine is called. */
   interface Before {
     void run() throws SQLException;
@@ -161,34 +138,21 @@ final class Lies {
             }));
   }
 
-  private static EngineTransaction with(Updates how, EngineTransaction transaction) {
-    Deque<String> held = new ArrayDeque<>();
-    return (EngineTransaction)
-        Proxy.newProxyInstance(
-            Lies.class.getClassLoader(),
-            new Class<?>[] {EngineTransaction.class},
-            (proxy, method, arguments) -> {
-              if (method.getName().equals("execute")
-                  && ((String) arguments[0]).startsWith("UPDATE")) {
-                held.push((String) arguments[0]);
-                return SqlResult.ofCount(1);
-              }
-              if (method.getName().equals("commit") && how == Updates.REORDERED) {
-                for (String sql : held) {
-                  transaction.execute(sql, List.of(), 0, SqlStatement.Keys.NONE);
-                }
-              }
-              Object result = invoke(transaction, method, arguments);
-              return result instanceof EngineTransaction other ? with(how, other) : result;
-            });
-  }
-
   private static Object invoke(Object target, java.lang.reflect.Method method, Object[] arguments)
       throws Throwable {
     try {
       return method.invoke(target, arguments);
     } catch (InvocationTargetException e) {
       throw e.getCause();
+    }
+  }
+
+  /** An honest engine on an empty database. */
+  static Engine honest() {
+    try {
+      return PostgresServer.scratch().engine();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }

@@ -1,15 +1,13 @@
 package dev.lockstep.sql.testkit;
 
-import static dev.lockstep.sql.testkit.SessionContract.run;
-import static dev.lockstep.sql.testkit.SessionContract.value;
+import static dev.lockstep.sql.testkit.SessionTest.run;
+import static dev.lockstep.sql.testkit.SessionTest.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.server.engine.Engine;
-import dev.lockstep.sql.server.engine.H2Engine;
 import java.lang.ref.WeakReference;
 import java.sql.SQLException;
-import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -19,9 +17,11 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 @Timeout(90)
 @Tag("integration")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class LocalSqlClusterTest {
   private static final int SLOW = 2;
 
@@ -58,7 +58,7 @@ class LocalSqlClusterTest {
   }
 
   private static Engine engine(int id, CountDownLatch defines, CountDownLatch mayDefine) {
-    Engine engine = H2Engine.inMemory("slow" + id + "-" + UUID.randomUUID());
+    Engine engine = Lies.honest();
     return id == SLOW
         ? Lies.before(
             engine,

@@ -2,7 +2,6 @@ package dev.lockstep.sql.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
@@ -10,8 +9,6 @@ import dev.lockstep.sql.message.SessionMessage.Answer;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.StepResult;
-import dev.lockstep.sql.server.engine.PostgresServer;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
@@ -20,14 +17,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /** A transaction that changes the schema commits nothing on the word of its master alone. */
 @Timeout(180)
 @Tag("integration")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class LyingMigrationTest {
-
-  @TempDir static Path folder;
 
   private static LocalSqlCluster cluster;
 
@@ -35,9 +31,7 @@ class LyingMigrationTest {
 
   @BeforeAll
   static void start() {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
-    cluster =
-        LocalSqlCluster.builder().engine(id -> PostgresSessionTest.engine(folder, id)).start();
+    cluster = LocalSqlCluster.builder().start();
   }
 
   @AfterAll

@@ -1,9 +1,8 @@
 package dev.lockstep.sql.testkit;
 
-import static dev.lockstep.sql.testkit.SessionContract.run;
-import static dev.lockstep.sql.testkit.SessionContract.value;
+import static dev.lockstep.sql.testkit.SessionTest.run;
+import static dev.lockstep.sql.testkit.SessionTest.value;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.message.SessionMessage.Answer;
@@ -12,10 +11,12 @@ import java.sql.SQLException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /** A master's rows may differ without a lie: after a restart it scans them in another order. */
 @Timeout(90)
 @Tag("integration")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class OutvotedMasterTest {
   private static final int MASTER = 0;
   private static final String COPY = "INSERT INTO t SELECT id + 10 FROM t";
@@ -40,7 +41,7 @@ class OutvotedMasterTest {
   }
 
   @Test
-  void whatTheApplicationHasSeenIsNotReplaced() throws SQLException {
+  void theApplicationSeesNoWrongCount() throws SQLException {
     try (LocalSqlCluster cluster = LocalSqlCluster.start();
         SqlSession session = cluster.client().openSession()) {
       run(session, "CREATE TABLE t (id INT PRIMARY KEY)");
@@ -48,11 +49,7 @@ class OutvotedMasterTest {
 
       cluster.lie(MASTER, Lies.wrongCounts());
       session.setAutoCommit(false);
-      run(session, COPY);
-      assertThatExceptionOfType(SQLException.class)
-          .isThrownBy(session::commit)
-          .matches(e -> e.getSQLState().equals("40001"));
-      run(session, COPY);
+      assertThat(run(session, COPY).updateCount()).isEqualTo(2);
       session.commit();
       assertThat(value(session, "SELECT COUNT(*) FROM t")).isEqualTo(4L);
     }

@@ -1,32 +1,22 @@
 package dev.lockstep.sql.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlStatement;
-import dev.lockstep.sql.server.engine.PostgresServer;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Data cannot make replicas read their own clocks or object identifiers. */
 @Tag("slow")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class PostgresDeterminismTest extends SharedDatabase {
   private static final String LONG_JSON = "{\"pad\": \"" + "x".repeat(100) + "\", \"at\": \"now\"}";
-
-  @TempDir static Path folder;
-
-  @Override
-  LocalSqlCluster.Builder builder() {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
-    return LocalSqlCluster.builder().engine(id -> PostgresSessionTest.engine(folder, id));
-  }
 
   @BeforeEach
   void createTable() throws SQLException {

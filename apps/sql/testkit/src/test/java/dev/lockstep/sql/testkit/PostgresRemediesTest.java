@@ -1,25 +1,16 @@
 package dev.lockstep.sql.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.lockstep.sql.server.engine.PostgresServer;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.OffsetDateTime;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 @Tag("slow")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class PostgresRemediesTest extends RemediesContract {
-  @TempDir static Path folder;
-
-  @Override
-  LocalSqlCluster.Builder builder() {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
-    return LocalSqlCluster.builder().engine(id -> PostgresSessionTest.engine(folder, id));
-  }
 
   @Override
   String identityFrom5() {

@@ -2,27 +2,18 @@ package dev.lockstep.sql.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.sql.client.OrderedWrites;
 import dev.lockstep.sql.message.SqlStatement;
-import dev.lockstep.sql.server.engine.PostgresServer;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 @Tag("slow")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class PostgresRulesTest extends RulesContract {
-  @TempDir static Path folder;
-
-  @Override
-  LocalSqlCluster.Builder builder() {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
-    return LocalSqlCluster.builder().engine(id -> PostgresSessionTest.engine(folder, id));
-  }
 
   @Test
   void triggersWriteTheSameRowsEverywhere() throws SQLException {
@@ -190,10 +181,10 @@ class PostgresRulesTest extends RulesContract {
     run("create sequence one", "create sequence another");
     session.setAutoCommit(false);
     assertThat(rows("select setval('one', 5), nextval('another')")).isEqualTo("5 1");
-    other.execute(SqlStatement.of("select nextval('another')"));
+    assertThat(SessionTest.value(other, "select nextval('another')")).isEqualTo(2L);
 
-    fails("40001", session::commit);
-    assertThat(rows("select nextval('another')")).isEqualTo("2");
+    session.commit();
+    assertThat(rows("select nextval('one'), nextval('another')")).isEqualTo("6 3");
   }
 
   @Test

@@ -3,7 +3,6 @@ package dev.lockstep.sql.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.sql.client.OrderedWrites;
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
@@ -70,9 +69,6 @@ abstract class RemediesContract extends SharedDatabase {
   @Test
   void generatedKeysTakeThePlaceOfCurrval() throws SQLException {
     run("create table copy (n int generated always as identity primary key, v int)");
-    if (!cluster.client().has(Ability.COMMITTEE)) {
-      refused("select currval('n')", "generated keys");
-    }
     SqlResult result =
         session.execute(
             new SqlStatement(
@@ -118,9 +114,6 @@ abstract class RemediesContract extends SharedDatabase {
     }
     String change =
         "merge into copy c using item i on c.id = i.id and %s when matched then update set n = 1";
-    if (!session.client().has(Ability.COMMITTEE)) {
-      fails("54000", () -> run(change.formatted("true")));
-    }
     run(change.formatted("i.id = 1"), change.formatted("i.id = 2"), change.formatted("i.id = 3"));
     assertThat(rows("select sum(n) from copy")).isEqualTo("3");
   }

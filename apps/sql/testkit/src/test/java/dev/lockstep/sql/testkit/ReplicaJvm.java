@@ -2,16 +2,13 @@ package dev.lockstep.sql.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.sql.server.engine.H2Agent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 
-/** A JVM that has H2's agent and exits when its heap is full, as that of a replica does. */
+/** A JVM that exits when its heap is full, as that of a replica does. */
 final class ReplicaJvm {
   static final int TIMEOUT_SECONDS = 900;
 
@@ -20,15 +17,11 @@ final class ReplicaJvm {
   /** The main method gets the folder and then the arguments, and must end normally. */
   static void run(Class<?> main, Path folder, String options, String... arguments)
       throws Exception {
-    Manifest manifest = new Manifest();
-    manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
-    manifest.getMainAttributes().putValue("Premain-Class", H2Agent.class.getName());
-    Path agent = folder.resolve("agent.jar");
-    new JarOutputStream(Files.newOutputStream(agent), manifest).close();
+
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of(options.split(" ")));
-    command.addAll(List.of("-javaagent:" + agent, "-XX:+ExitOnOutOfMemoryError"));
+    command.add("-XX:+ExitOnOutOfMemoryError");
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
     command.add(folder.toString());
     command.addAll(List.of(arguments));

@@ -1,11 +1,10 @@
 package dev.lockstep.sql.testkit;
 
-import static dev.lockstep.sql.testkit.SessionContract.assertState;
-import static dev.lockstep.sql.testkit.SessionContract.run;
-import static dev.lockstep.sql.testkit.SessionContract.value;
+import static dev.lockstep.sql.testkit.SessionTest.assertState;
+import static dev.lockstep.sql.testkit.SessionTest.run;
+import static dev.lockstep.sql.testkit.SessionTest.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.client.GroupGovernance;
 import dev.lockstep.client.ServiceProxy;
@@ -19,8 +18,6 @@ import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.message.ExportRequest;
-import dev.lockstep.sql.server.engine.PostgresServer;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,14 +28,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /** What each role may do through a session. */
 @Timeout(600)
 @Tag("integration")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class RightsTest {
   private static final List<String> ROLES = List.of("monitor", "reader", "writer", "admin");
   private static final String CONTENT =
@@ -56,22 +53,10 @@ class RightsTest {
           Map.entry("CREATE TABLE u (id INT)", "admin"),
           Map.entry("/* a remark */ drop table u", "admin"));
 
-  @TempDir Path folder;
+  @Test
+  void eachRoleMayDoOnlyItsOwn() throws Exception {
+    try (LocalSqlCluster cluster = LocalSqlCluster.builder().size(1, 0).start()) {
 
-  private LocalSqlCluster start(boolean onPostgres) {
-    LocalSqlCluster.Builder builder = LocalSqlCluster.builder().size(1, 0);
-    if (onPostgres) {
-      assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
-      builder.engine(id -> PostgresSessionTest.engine(folder, id));
-    }
-    return builder.start();
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void eachRoleMayDoOnlyItsOwn(boolean onPostgres) throws Exception {
-    try (LocalSqlCluster cluster = start(onPostgres)) {
-      assertThat(cluster.enrol("writer").rulesVersion()).as("a writer switches no rules").isOne();
       SqlSession admin = cluster.client().openSession();
       run(admin, "CREATE TABLE t (id INT, v INT)");
       run(admin, "CREATE SEQUENCE s");
@@ -119,15 +104,14 @@ class RightsTest {
                   List.of(
                       AccessRule.of(AccessRule.role("admin"), "*"),
                       AccessRule.of(AccessRule.role("writer"), "read"))));
-      assertState("42501", onPostgres ? () -> run(writer, "UPDATE t SET v = 5") : writer::commit);
+      assertState("42501", () -> run(writer, "UPDATE t SET v = 5"));
       assertThat(value(admin, CONTENT)).isEqualTo(before);
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void anAdminThatIsRevokedOrExpiredOrHasLeftMayDoNothing(boolean onPostgres) throws Exception {
-    try (LocalSqlCluster cluster = start(onPostgres);
+  @Test
+  void anAdminThatIsRevokedOrExpiredOrHasLeftMayDoNothing() throws Exception {
+    try (LocalSqlCluster cluster = LocalSqlCluster.builder().size(1, 0).start();
         ServiceProxy owner = cluster.proxy(Organisation.OWNER)) {
       SqlSession admin = cluster.client().openSession();
       run(admin, "CREATE TABLE t (id INT, v INT)");

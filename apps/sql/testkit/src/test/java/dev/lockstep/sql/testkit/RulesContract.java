@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.sql.client.OrderedWrites;
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
@@ -189,12 +188,8 @@ abstract class RulesContract extends SharedDatabase {
         "update wide set t = repeat('x', 900000) where id in (select id from wide)");
 
     assertThat(rows("select sum(length(t)) from wide")).isEqualTo("5400000");
-    if (session.client().has(Ability.COMMITTEE)) {
-      run("update wide set u = u + 100");
-      assertThat(rows("select min(u) from wide")).isEqualTo("101");
-    } else {
-      fails("54000", () -> run("update wide set u = u + 100"));
-    }
+    run("update wide set u = u + 100");
+    assertThat(rows("select min(u) from wide")).isEqualTo("101");
     run("drop table wide");
   }
 
@@ -257,7 +252,6 @@ abstract class RulesContract extends SharedDatabase {
     assertThat(LocalSqlCluster.compareAll(cluster.client()).differing()).isEmpty();
   }
 
-  /** H2's own snapshot isolation gets this wrong. */
   @Test
   void aDescendingScanSeesTheChangesOfItsTransaction() throws SQLException {
     run(

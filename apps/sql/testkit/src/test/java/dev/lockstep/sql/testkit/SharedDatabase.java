@@ -24,11 +24,9 @@ abstract class SharedDatabase {
   SqlSession session;
   SqlSession other;
 
-  abstract LocalSqlCluster.Builder builder() throws IOException;
-
   @BeforeAll
   void start() throws IOException {
-    cluster = builder().start();
+    cluster = LocalSqlCluster.builder().start();
   }
 
   @AfterAll

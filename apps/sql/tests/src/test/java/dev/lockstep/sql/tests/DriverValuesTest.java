@@ -2,9 +2,7 @@ package dev.lockstep.sql.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.lockstep.sql.client.SqlVariant;
 import java.io.OutputStream;
 import java.io.Writer;
 import java.math.BigDecimal;
@@ -38,11 +36,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.postgresql.util.PGobject;
 
 /** Makes the same JDBC calls on the engine's own driver and on Lockstep's, in Berlin's zone. */
 @Timeout(180)
 @Tag("integration")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class DriverValuesTest {
   private static final TimeZone ORIGINAL = TimeZone.getDefault();
   private static final Timestamp NOON = Timestamp.from(Instant.parse("2024-06-01T12:00:00.123Z"));
@@ -66,7 +66,7 @@ class DriverValuesTest {
   @BeforeAll
   static void connect() throws Exception {
     TimeZone.setDefault(TimeZone.getTimeZone("Europe/Berlin"));
-    lockstep = DriverManager.getConnection(Clusters.sharedUrl(SqlVariant.OPTIMISED));
+    lockstep = DriverManager.getConnection(Clusters.sharedUrl());
     plain = DriverManager.getConnection(Clusters.plainUrl());
     execute(plain, "set time zone 'Europe/Berlin'");
     both(
@@ -153,10 +153,8 @@ class DriverValuesTest {
     for (String column : List.of("zoned", "unzoned")) {
       Getter[] getters = {row -> row.getTimestamp(1), row -> row.getTimestamp(1, TOKYO)};
       stored(column, statement -> statement.setTimestamp(1, NOON), getters);
-      // H2's own driver moves the instant of a zoned value when it is given a calendar.
-      if (Clusters.isOnPostgres() || column.equals("unzoned")) {
-        stored(column, statement -> statement.setTimestamp(1, NOON, TOKYO), getters);
-      }
+
+      stored(column, statement -> statement.setTimestamp(1, NOON, TOKYO), getters);
       stored(column, statement -> statement.setObject(1, NOON.toLocalDateTime()), getters);
       stored(column, statement -> statement.setDate(1, Date.valueOf("2024-06-01")), getters);
       OffsetDateTime point = OffsetDateTime.parse("2024-06-01T12:00+05:00");
@@ -190,7 +188,7 @@ class DriverValuesTest {
   @Test
   void timestampsInAnArrayKeepTheirInstant() throws Exception {
     stored("zoned", statement -> statement.setTimestamp(1, NOON));
-    String type = Clusters.isOnPostgres() ? "timestamptz" : "TIMESTAMP WITH TIME ZONE";
+    String type = "timestamptz";
     sameWithArray("count(*) from times where zoned = any(?)", type, NOON);
   }
 
@@ -223,17 +221,15 @@ class DriverValuesTest {
   @Test
   void replicasWorkInUtcWhateverTheZoneOfTheirJvm() throws Exception {
     String sql = "select cast(timestamp with time zone '2024-06-01 12:00:00+00' as timestamp)";
-    try (Connection own = DriverManager.getConnection(Clusters.sharedUrl(SqlVariant.OPTIMISED))) {
-      if (Clusters.isOnPostgres()) {
-        execute(own, "SET timezone = 'UTC'");
-      }
+    try (Connection own = DriverManager.getConnection(Clusters.sharedUrl())) {
+      execute(own, "SET timezone = 'UTC'");
       assertThat(run(own, sql, statement -> {}, row -> row.getString(1)))
           .containsExactly("2024-06-01 12:00:00");
     }
   }
 
   @Test
-  void h2KeepsTheOffset() throws Exception {
+  void aZonedValueIsReadBack() throws Exception {
     OffsetDateTime point = OffsetDateTime.parse("2024-06-01T12:00+05:00");
     stored(
         "zoned",
@@ -342,7 +338,6 @@ class DriverValuesTest {
 
   @Test
   void postgresArraysKeepTheirType() throws Exception {
-    assumeTrue(Clusters.isOnPostgres());
     sameWithArray("1 = any(?)", "integer");
     sameWithArray("1 = any(?)", "INTEGER", 1, null);
     sameWithArray("1.5 = any(?)", "float8", 1.5, Double.NaN);
@@ -368,7 +363,6 @@ class DriverValuesTest {
 
   @Test
   void postgresHasInfinitiesAndObjects() throws Exception {
-    assumeTrue(Clusters.isOnPostgres());
     for (String value : List.of("'infinity'", "'-infinity'", "'2024-06-01 12:00:00.5+00'")) {
       for (String type : List.of("timestamptz", "timestamp", "date")) {
         sameValue(

@@ -11,10 +11,12 @@ import dev.lockstep.testsupport.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /** A table that a query fills has the same rows everywhere, also at who learns them later. */
 @Tag("slow")
 @Timeout(120)
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class FilledTableTest {
 
   @Test

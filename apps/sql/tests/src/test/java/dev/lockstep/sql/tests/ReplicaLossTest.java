@@ -8,7 +8,6 @@ import dev.lockstep.sql.bench.Database;
 import dev.lockstep.sql.bench.ListAppend;
 import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlClientSettings;
-import dev.lockstep.sql.client.SqlVariant;
 import dev.lockstep.sql.history.Anomaly;
 import dev.lockstep.sql.history.History;
 import dev.lockstep.sql.history.SnapshotChecker;
@@ -27,9 +26,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /**
  * Replicas are lost with all that they had, one after the other, the master among them, and come
@@ -37,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("slow")
 @Timeout(600)
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class ReplicaLossTest {
   private static final int REPLICAS = 4;
   private static final ConsistencyOptions OPTIONS =
@@ -55,8 +55,8 @@ class ReplicaLossTest {
     cluster.close();
   }
 
-  private Database database(SqlVariant variant) {
-    LockstepDriver.name("loss", cluster.newClient(SqlClientSettings.defaults().with(variant)));
+  private Database database() {
+    LockstepDriver.name("loss", cluster.newClient(SqlClientSettings.defaults()));
     return Database.of("jdbc:lockstep:@loss?timeoutMillis=20000");
   }
 
@@ -95,10 +95,9 @@ class ReplicaLossTest {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void noAppendIsLostOrDoubled(SqlVariant variant) throws Exception {
-    Database database = database(variant);
+  @Test
+  void noAppendIsLostOrDoubled() throws Exception {
+    Database database = database();
     History history = whileReplicasAreLost(() -> ListAppend.run(database, OPTIONS));
     SnapshotChecker.Verdict verdict = SnapshotChecker.check(history, Freshness.REAL_TIME);
     assertThat(verdict.anomalies()).isEmpty();
@@ -106,10 +105,9 @@ class ReplicaLossTest {
     databasesAreEqual();
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void noTransferIsLostOrDoubled(SqlVariant variant) throws Exception {
-    Database database = database(variant);
+  @Test
+  void noTransferIsLostOrDoubled() throws Exception {
+    Database database = database();
     List<Anomaly> anomalies = whileReplicasAreLost(() -> Bank.run(database, OPTIONS).anomalies());
     assertThat(anomalies).isEmpty();
     databasesAreEqual();

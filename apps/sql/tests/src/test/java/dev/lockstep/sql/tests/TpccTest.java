@@ -3,7 +3,6 @@ package dev.lockstep.sql.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.sql.bench.Database;
-import dev.lockstep.sql.client.SqlVariant;
 import dev.lockstep.sql.tpcc.Kind;
 import dev.lockstep.sql.tpcc.Loader;
 import dev.lockstep.sql.tpcc.Options;
@@ -14,12 +13,12 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /** The transactions of TPC-C, whose tables tell by their consistency whether all went well. */
 @Tag("slow")
 @Timeout(600)
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class TpccTest {
   private static final Scale SCALE = Scale.part(2, 1);
   private static final Options OPTIONS =
@@ -44,12 +43,11 @@ class TpccTest {
 
   @Test
   void plain() throws Exception {
-    runs(Database.of("jdbc:h2:mem:tpcc;DB_CLOSE_DELAY=-1"), "plain H2");
+    runs(Database.of(Clusters.plainUrl()), "plain");
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void replicated(SqlVariant variant) throws Exception {
-    runs(Database.of(Clusters.sharedUrl(variant)), variant.name());
+  @Test
+  void replicated() throws Exception {
+    runs(Database.of(Clusters.sharedUrl()), "replicated");
   }
 }

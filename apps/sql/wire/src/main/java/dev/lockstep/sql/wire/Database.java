@@ -35,13 +35,9 @@ record Database(
   static Database of(WireServer.Login login, WireServer.Options options) throws SQLException {
     SqlClient client = login.client();
     WireServer.Isolation given = options.isolation();
-    client.rulesVersion(); // switches a new group, which decides its defaults
 
     Map<String, Object> properties = client.databaseProperties();
-    if (!"PostgreSQL".equals(properties.get("getDatabaseProductName"))) {
-      throw Errors.unsupported(
-          "the group does not run PostgreSQL; 'lockstep sql init --engine postgres' makes one that does");
-    }
+
     String version = String.valueOf(properties.get("getDatabaseProductVersion"));
     Matcher parts = Pattern.compile("(\\d{1,3})(?:\\.(\\d{1,3}))?.*").matcher(version);
     if (!parts.matches()) {

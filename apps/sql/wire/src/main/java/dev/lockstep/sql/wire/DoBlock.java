@@ -14,9 +14,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One {@code DO}. Without a committee it becomes a function that is made, called and dropped in one
- * transaction. Functions cannot define anything, so the front itself steps through a block that
- * does.
+ * One {@code DO}. The group runs no block that defines anything, so the front itself steps through
+ * those.
  */
 @NullMarked
 final class DoBlock {
@@ -61,13 +60,8 @@ final class DoBlock {
     transactions.beginImplicit();
     if (pieces.stream().anyMatch(DoBlock::defines)) {
       interpret(new ArrayList<>(pieces));
-    } else if (transactions.hasCommittee()) {
-      transactions.execute(SqlStatement.of("DO " + Sql.literal(sql.value(body))));
     } else {
-      runner.runAll(
-          "CREATE FUNCTION lockstep_do() RETURNS void LANGUAGE plpgsql AS "
-              + Sql.literal(sql.value(body))
-              + "; SELECT lockstep_do(); DROP FUNCTION lockstep_do()");
+      transactions.execute(SqlStatement.of("DO " + Sql.literal(sql.value(body))));
     }
     return Result.of("DO");
   }

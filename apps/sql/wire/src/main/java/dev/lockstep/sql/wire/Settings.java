@@ -1,7 +1,5 @@
 package dev.lockstep.sql.wire;
 
-import dev.lockstep.sql.client.SqlClient;
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.SessionScope;
 import java.io.IOException;
@@ -121,7 +119,6 @@ final class Settings {
 
   private final Map<String, String> initial;
   private final Map<String, String> reported = new HashMap<>();
-  private final SqlClient client;
   private final boolean hasSnapshotDefault;
   private final Set<String> warnings = new LinkedHashSet<>();
   private State state;
@@ -133,7 +130,7 @@ final class Settings {
 
     RULES.forEach(rule -> values.put(rule.name, rule.initial));
     values.putAll(database.facts());
-    client = database.client();
+
     hasSnapshotDefault = SNAPSHOT.equals(database.facts().get(DEFAULT_ISOLATION));
     state = new State(values, values);
     if (startup.getOrDefault("application_name", "").matches("pg_dump(all)?")) {
@@ -206,12 +203,6 @@ final class Settings {
     if (given != null && hasNoEffect(rule.name, value.toLowerCase(Locale.ROOT))) {
       warnings.add("\"" + rule.name + "\" has no effect in a replicated database");
     }
-    if (value.equalsIgnoreCase("serializable")
-        && rule.accepted.equals(LEVELS)
-        && !client.has(Ability.COMMITTEE)) {
-      throw Errors.unsupported(
-          "SERIALIZABLE needs version 5 of the SQL rules; upgrade and start all replicas");
-    }
     if (!rule.isFixed) {
       String canonical = canonical(rule.name, value);
       Map<String, String> changed = with(state.current, name, canonical);
@@ -229,7 +220,7 @@ final class Settings {
     return switch (name) {
       case "synchronous_commit" -> !value.matches(TRUE);
       case "jit" -> value.matches(TRUE);
-      case "lock_timeout" -> !value.equals("0") && !client.has(Ability.COMMITTEE);
+      case "lock_timeout" -> false;
       default -> TUNING.matcher(name).matches();
     };
   }
@@ -338,15 +329,6 @@ final class Settings {
             travelling.put(name, value);
           }
         });
-    if (!client.has(Ability.SESSION_SCOPES)) {
-      if (path.size() > 1
-          || SessionScope.hasZone(travelling)
-          || !Set.of("timezone").containsAll(travelling.keySet())) {
-        throw Errors.unsupported(
-            "a time zone and other settings need version 4 of the SQL rules; upgrade and start all replicas");
-      }
-      return path.isEmpty() ? "public" : path.get(0);
-    }
     try {
       return new SessionScope(path, travelling, true).text();
     } catch (IllegalArgumentException e) {

@@ -1,6 +1,5 @@
 package dev.lockstep.sql.wire;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlRows;
@@ -121,10 +120,6 @@ final class Statements {
   }
 
   private Result listen(Sql sql) throws SQLException {
-    if (sql.has(0, "LISTEN") && !database.client().has(Ability.COMMITTEE)) {
-      throw Errors.unsupported(
-          "LISTEN needs version 5 of the SQL rules; upgrade and start all replicas");
-    }
     return transactions.listening().change(sql);
   }
 

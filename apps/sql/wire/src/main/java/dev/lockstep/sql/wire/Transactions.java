@@ -1,7 +1,6 @@
 package dev.lockstep.sql.wire;
 
 import dev.lockstep.sql.client.SqlSession;
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
@@ -340,20 +339,13 @@ final class Transactions implements AutoCloseable {
     }
   }
 
-  boolean hasCommittee() throws SQLException {
-    return session.client().has(Ability.COMMITTEE);
-  }
-
   /**
    * {@code LOCK TABLE} takes the whole database in a transaction with one snapshot, which must not
    * be older than the lock.
    */
   Result lock(Sql sql) throws SQLException {
     requireBlock("LOCK TABLE");
-    if (hasCommittee()
-        && settings.isolation() == Isolation.READ_COMMITTED
-        && !isReadOnly()
-        && !isExclusive()) {
+    if (settings.isolation() == Isolation.READ_COMMITTED && !isReadOnly() && !isExclusive()) {
       execute(SqlStatement.of(sql.text()));
       return Result.of("LOCK TABLE");
     }

@@ -34,9 +34,7 @@ final class DumpRules {
               + "|xmloption|check_function_bodies|escape_string_warning|synchronous_commit"
               + "|(?:maintenance_)?work_mem|default_(?:tablespace|table_access_method|with_oids"
               + "|toast_compression)"
-              // H2
-              + "|DB_CLOSE_DELAY|CACHE_SIZE|WRITE_DELAY|RETENTION_TIME|CREATE_BUILD|TRACE_\\w+"
-              + "|DEFAULT_TABLE_TYPE|MAX_(?:LOG_SIZE|MEMORY_\\w+|LENGTH_INPLACE_LOB))\\b.*"
+              + ")\\b.*"
               // pg_dump empties the path and qualifies every name.
               + "|SET search_path(?: TO |\\s*=\\s*)''"
               + "|SELECT (?:pg_catalog\\.)?set_config\\('search_path',\\s*'',\\s*false\\)"
@@ -71,20 +69,7 @@ final class DumpRules {
   private static final List<Rewrite> REWRITES =
       List.of(
           new Rewrite(statement("CREATE SCHEMA public"), "CREATE SCHEMA IF NOT EXISTS public"),
-          new Rewrite(statement("(CREATE SCHEMA .*) AUTHORIZATION " + NAME), "$1"),
-          new Rewrite(statement("(CREATE (?:OR REPLACE )?)FORCE (VIEW .*)"), "$1$2"),
-          // H2 writes NOCHECK to save time. Replicas need every row to meet a CHECK.
-          new Rewrite(
-              statement(
-                  "(ALTER (?:TABLE|DOMAIN) "
-                      + NAME
-                      + " ADD CONSTRAINT "
-                      + NAME
-                      + " CHECK.*) NOCHECK"),
-              "$1"));
-
-  /** H2 may write a view before the tables that it reads. */
-  private static final Pattern EARLY = statement("CREATE (?:OR REPLACE )?FORCE VIEW .*");
+          new Rewrite(statement("(CREATE SCHEMA .*) AUTHORIZATION " + NAME), "$1"));
 
   private DumpRules() {}
 
@@ -116,9 +101,5 @@ final class DumpRules {
       }
     }
     return sql;
-  }
-
-  static boolean mayComeEarly(String sql) {
-    return EARLY.matcher(sql).matches();
   }
 }

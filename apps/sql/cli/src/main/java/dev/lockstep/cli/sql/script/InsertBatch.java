@@ -1,16 +1,13 @@
 package dev.lockstep.cli.sql.script;
 
 import java.sql.Connection;
-import java.sql.ParameterMetaData;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Types;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -21,7 +18,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class InsertBatch {
   private static final int ROWS_MAX = 2_000;
-  private static final Set<Integer> BINARY = Set.of(Types.BINARY, Types.VARBINARY, Types.BLOB);
 
   private final Connection connection;
   private final ScriptTarget target;
@@ -112,30 +108,14 @@ final class InsertBatch {
           Object value = insert.values().get(i);
           if (value instanceof byte[] bytes) {
             statement.setBytes(i + 1, bytes);
-          } else if (target.postgres()) {
-            statement.setObject(i + 1, value, Types.OTHER);
-          } else if (value instanceof String text && isBytea(text, statement, i + 1)) {
-            statement.setBytes(i + 1, HexFormat.of().parseHex(text, 2, text.length()));
           } else {
-            statement.setString(i + 1, (String) value);
+            statement.setObject(i + 1, value, Types.OTHER);
           }
         }
         statement.addBatch();
       }
       return rows(statement.executeLargeBatch());
     }
-  }
-
-  /** H2 would store the characters of PostgreSQL's hex format, not the bytes. */
-  private static boolean isBytea(String text, PreparedStatement statement, int index)
-      throws SQLException {
-    if (!text.startsWith("\\x")
-        || text.length() % 2 != 0
-        || !text.chars().skip(2).allMatch(HexFormat::isHexDigit)) {
-      return false;
-    }
-    ParameterMetaData markers = statement.getParameterMetaData();
-    return BINARY.contains(markers.getParameterType(index));
   }
 
   private static long rows(long[] counts) {

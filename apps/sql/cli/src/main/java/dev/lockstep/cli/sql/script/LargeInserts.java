@@ -1,13 +1,10 @@
 package dev.lockstep.cli.sql.script;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -15,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Splits an {@code INSERT ... VALUES} that is too long for replicas into its rows, and passes long
- * values as parameters. It also joins the large objects that H2's SCRIPT writes in parts, since
- * that takes a temporary table and Java functions.
+ * values as parameters.
  */
 @NullMarked
 final class LargeInserts {
@@ -25,17 +21,6 @@ final class LargeInserts {
 
   private static final int LITERAL_CHARACTERS_MAX = 1_000;
 
-  private static final Pattern LOB_SETUP =
-      DumpRules.statement(
-          "(?:CREATE CACHED LOCAL TEMPORARY TABLE IF NOT EXISTS|ALTER TABLE|DROP TABLE IF EXISTS"
-              + "|CREATE ALIAS IF NOT EXISTS|DROP ALIAS IF EXISTS|CREATE PRIMARY KEY)"
-              + " SYSTEM_(?:LOB_STREAM|COMBINE_[BC]LOB).*");
-
-  private static final Pattern LOB_PART =
-      DumpRules.statement(
-          "INSERT INTO SYSTEM_LOB_STREAM VALUES\\((\\d+), \\d+, (?:NULL, (.*)|(.*), NULL)\\)");
-
-  private static final Pattern LOB = Pattern.compile("SYSTEM_COMBINE_([BC])LOB\\((\\d+)\\)");
   private static final Pattern HEAD =
       DumpRules.statement(
           DumpRules.INSERT_INTO + "\\s*(?:OVERRIDING \\w+ VALUE )?VALUES\\s*(?=\\()");
@@ -45,34 +30,6 @@ final class LargeInserts {
   private static final Pattern UNICODE_ESCAPE =
       Pattern.compile("\\\\(?:\\\\|(\\p{XDigit}{4})|\\+(0\\p{XDigit}{5}|10\\p{XDigit}{4}))");
 
-  /** The longest value that replicas on H2 store. */
-  private static final int LOB_LENGTH_MAX = 4 << 20;
-
-  /** A large object. Parts beyond the limit are only counted. */
-  private static final class Lob {
-    private final List<Object> parts = new ArrayList<>();
-    private long length;
-
-    void add(Object part) {
-      length += part instanceof byte[] bytes ? bytes.length : part.toString().length();
-      if (length <= LOB_LENGTH_MAX) {
-        parts.add(part);
-      }
-    }
-  }
-
-  private final Map<String, Lob> lobs = new HashMap<>();
-
-  /** Takes a statement that only serves H2's large objects; returns false for any other. */
-  boolean takeLobStatement(String sql) {
-    Matcher part = LOB_PART.matcher(sql);
-    Object value = part.matches() ? literal(part.group(part.group(2) == null ? 3 : 2)) : null;
-    if (value != null) {
-      lobs.computeIfAbsent(part.group(1), id -> new Lob()).add(value);
-    }
-    return value != null || LOB_SETUP.matcher(sql).matches();
-  }
-
   /** One INSERT for each row; null if the statement is to be sent as it is. */
   @Nullable List<Insert> split(StatementSplitter.Statement statement) throws SQLException {
     String sql = statement.sql();
@@ -80,7 +37,7 @@ final class LargeInserts {
         sql.length() > STATEMENT_BYTES_MAX / 3
             && sql.getBytes(StandardCharsets.UTF_8).length > STATEMENT_BYTES_MAX;
     Matcher head = HEAD.matcher(sql);
-    if ((!large && lobs.isEmpty()) || !head.lookingAt()) {
+    if (!large || !head.lookingAt()) {
       return null;
     }
     int begin = head.end();
@@ -121,7 +78,7 @@ final class LargeInserts {
         throw new SQLException("a parenthesis is not closed", "42601");
       }
       String text = sql.substring(from, at).strip();
-      Object value = text.length() > LITERAL_CHARACTERS_MAX ? literal(text) : lob(text);
+      Object value = text.length() > LITERAL_CHARACTERS_MAX ? literal(text) : null;
       texts.add(value == null ? text : "?");
       if (value != null) {
         values.add(value);
@@ -191,27 +148,5 @@ final class LargeInserts {
               return Matcher.quoteReplacement(
                   digits == null ? "\\" : Character.toString(Integer.parseInt(digits, 16)));
             });
-  }
-
-  private @Nullable Object lob(String text) throws SQLException {
-    Matcher call = LOB.matcher(text);
-    Lob lob = call.matches() ? lobs.remove(call.group(2)) : null;
-    if (lob == null) {
-      return null;
-    } else if (lob.length > LOB_LENGTH_MAX) {
-      throw new SQLException(
-          "a large object has the length " + lob.length + ", but the limit is " + LOB_LENGTH_MAX,
-          "22001");
-    }
-    StringBuilder characters = new StringBuilder();
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    for (Object part : lob.parts) {
-      if (part instanceof byte[] some) {
-        bytes.writeBytes(some);
-      } else {
-        characters.append(part);
-      }
-    }
-    return call.group(1).equals("B") ? bytes.toByteArray() : characters.toString();
   }
 }

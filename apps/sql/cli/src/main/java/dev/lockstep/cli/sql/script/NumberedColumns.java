@@ -25,12 +25,10 @@ final class NumberedColumns {
   private static final Pattern DEFAULT = DumpRules.statement("\\bDEFAULT(?:\\s*[,)]| VALUES\\b)");
 
   private final Connection connection;
-  private final ScriptTarget target;
   private final Map<String, Set<String>> byTable = new HashMap<>();
 
-  NumberedColumns(Connection connection, ScriptTarget target) {
+  NumberedColumns(Connection connection) {
     this.connection = connection;
-    this.target = target;
   }
 
   /** Called when a table may have changed. */
@@ -83,6 +81,6 @@ final class NumberedColumns {
     if (name.startsWith("\"")) {
       return name.substring(1, name.length() - 1).replace("\"\"", "\"");
     }
-    return target.postgres() ? name.toLowerCase(Locale.ROOT) : name.toUpperCase(Locale.ROOT);
+    return name.toLowerCase(Locale.ROOT);
   }
 }

@@ -28,17 +28,11 @@ final class ScriptParser {
   /** The comments with which dumps begin, and those with which they end. */
   private static final Map<String, String> FRAMES =
       Map.of(
-          PG_DUMP,
-          PG_DUMP + " complete",
-          ScriptWriter.BEGINNING + "H2",
-          ScriptWriter.END,
-          ScriptWriter.BEGINNING + "PostgreSQL",
-          ScriptWriter.END);
+          PG_DUMP, PG_DUMP + " complete", ScriptWriter.BEGINNING + "PostgreSQL", ScriptWriter.END);
 
   private final StatementSplitter splitter;
   private final @Nullable ScriptInput input;
   private final Handler handler;
-  private final H2Script h2 = new H2Script();
   private @Nullable CopyBlock copy;
   private @Nullable String awaitedEnd;
   private long dumpLine;
@@ -55,7 +49,7 @@ final class ScriptParser {
   }
 
   void add(String text, long line) throws ScriptException, SQLException {
-    h2.add(text, line);
+
     if (copy != null && CopyBlock.isEnd(text)) {
       copy = null;
       handler.onCopyEnd();
@@ -112,7 +106,7 @@ final class ScriptParser {
   /** Ends the script. */
   void end() throws ScriptException, SQLException {
     List<StatementSplitter.Statement> last = splitter.end();
-    h2.requireWhole(!last.isEmpty());
+
     if (awaitedEnd != null && copy == null) {
       throw new ScriptException(
           dumpLine,

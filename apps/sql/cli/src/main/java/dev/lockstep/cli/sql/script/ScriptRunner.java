@@ -5,7 +5,6 @@ import dev.lockstep.sql.client.SqlSession;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -41,9 +40,6 @@ public final class ScriptRunner {
   private final LargeInserts largeInserts = new LargeInserts();
   private final Set<Statement> doneEarly = new HashSet<>();
 
-  /** Definitions that wait for an object which the script defines later. */
-  private final List<Statement> postponed = new ArrayList<>();
-
   private String database = "";
   private long transactionLine;
   private long errorsBeforeTransaction;
@@ -70,11 +66,11 @@ public final class ScriptRunner {
     this.report = report;
     target = ScriptTarget.of(connection);
     batch = new InsertBatch(connection, target, report);
-    numbered = new NumberedColumns(connection, target);
+    numbered = new NumberedColumns(connection);
     typed = input == null;
     StatementSplitter splitter =
         new StatementSplitter(
-            target.replicated() && target.postgres()
+            target.replicated()
                 ? StatementSplitter.QuestionMarks.ESCAPE
                 : StatementSplitter.QuestionMarks.KEEP);
     parser = new ScriptParser(splitter, input, new Handler());
@@ -91,8 +87,6 @@ public final class ScriptRunner {
     if (!report.isStopped()) {
       parser.end();
       batch.flush();
-      retryPostponed();
-      postponed.forEach(statement -> execute(statement, false));
     }
     if (!report.isStopped() && !connection.getAutoCommit()) {
       String message = "the transaction that begins here has no COMMIT, and was rolled back";
@@ -122,9 +116,7 @@ public final class ScriptRunner {
     @Override
     public void onStatement(Statement statement) throws SQLException {
       Matcher insert = INSERT.matcher(statement.sql());
-      if (report.isStopped()
-          || doneEarly.remove(statement)
-          || (target.replicated() && largeInserts.takeLobStatement(statement.sql()))) {
+      if (report.isStopped() || doneEarly.remove(statement)) {
         return;
       } else if (insert.lookingAt()) {
         addPrimaryKey(insert.group(1), statement.line());
@@ -137,7 +129,7 @@ public final class ScriptRunner {
       if (reason != null && !report.isStopped()) {
         report.skip(statement.line(), reason);
       } else if (!target.replicated() || !DumpRules.isIrrelevantSetting(statement.sql())) {
-        execute(statement, output == null && DumpRules.mayComeEarly(statement.sql()));
+        execute(statement);
       }
     }
 
@@ -215,7 +207,7 @@ public final class ScriptRunner {
     if (key != null) {
       batch.flush();
       doneEarly.add(key);
-      execute(key, false);
+      execute(key);
     }
   }
 
@@ -236,7 +228,7 @@ public final class ScriptRunner {
     }
     if (alone) {
       batch.flush();
-      execute(statement, false);
+      execute(statement);
       return;
     }
     begin();
@@ -265,50 +257,8 @@ public final class ScriptRunner {
     }
   }
 
-  private void execute(Statement statement, boolean mayPostpone) {
-    attempt(
-        statement.line(),
-        () -> {
-          try {
-            run(statement);
-          } catch (SQLException e) {
-            if (!isUnknownObject(e)) {
-              throw e;
-            } else if (mayPostpone) {
-              postponed.add(statement);
-            } else if (!postponed.contains(statement) && retryPostponed()) {
-              run(statement);
-            } else {
-              throw e;
-            }
-          }
-        });
-  }
-
-  private boolean isUnknownObject(SQLException e) throws SQLException {
-    Set<String> states = Set.of("42S02", "42S03", "42S04");
-    return target.replicated()
-        && states.contains(String.valueOf(e.getSQLState()))
-        && connection.getAutoCommit();
-  }
-
-  /** Returns whether any of them succeeded. */
-  private boolean retryPostponed() throws SQLException {
-    int before = postponed.size();
-    for (int left = -1; left != postponed.size(); ) {
-      left = postponed.size();
-      for (Statement statement : List.copyOf(postponed)) {
-        try {
-          run(statement);
-          postponed.remove(statement);
-        } catch (SQLException e) {
-          if (ScriptReport.isFatal(e)) {
-            throw e;
-          }
-        }
-      }
-    }
-    return postponed.size() < before;
+  private void execute(Statement statement) {
+    attempt(statement.line(), () -> run(statement));
   }
 
   private void run(Statement statement) throws SQLException {
@@ -351,17 +301,15 @@ public final class ScriptRunner {
         errorsBeforeTransaction = report.errors();
         transactionLine = line;
       }
-      if (target.replicated() && target.postgres()) {
+      if (target.replicated()) {
         SqlSession session = connection.unwrap(SqlSession.class);
-        if (session.client().rulesVersion() >= 4) {
-          session.useTransactionalDdl();
-        }
+        session.useTransactionalDdl();
       }
       connection.setAutoCommit(false);
       report.setInTransaction(true);
       return "A transaction has begun.";
     } else if (connection.getAutoCommit() && output == null && word.equals("COMMIT")) {
-      return "Committed."; // both engines take this, and many scripts end with it
+      return "Committed."; // PostgreSQL takes this, and many scripts end with it
     } else if (connection.getAutoCommit()) {
       throw new SQLException("No transaction has begun.", "25000");
     }

@@ -7,10 +7,8 @@ import org.jspecify.annotations.NullMarked;
 
 /** The kind of database that a script runs on. */
 @NullMarked
-record ScriptTarget(boolean replicated, boolean postgres) {
+record ScriptTarget(boolean replicated) {
   static ScriptTarget of(Connection connection) throws SQLException {
-    return new ScriptTarget(
-        connection.isWrapperFor(SqlSession.class),
-        "PostgreSQL".equals(connection.getMetaData().getDatabaseProductName()));
+    return new ScriptTarget(connection.isWrapperFor(SqlSession.class));
   }
 }

@@ -13,17 +13,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 
-/** Writes a replicated database as a script for psql or for H2's RUNSCRIPT. */
+/** Writes a replicated database as a script for psql. */
 @NullMarked
 public final class ScriptWriter {
   static final String BEGINNING = "-- A Lockstep database on ";
   static final String END = "-- End of the database";
 
-  private static final int INSERT_CHARACTERS = 16 << 10;
-
   private final Writer out;
   private final AtomicLong rows = new AtomicLong();
-  private boolean postgres;
   private String table = "";
 
   /** Of the COPY or INSERT that is open; 0 if none is. */
@@ -43,20 +40,18 @@ public final class ScriptWriter {
   public void write(Connection connection) throws IOException, SQLException {
     ScriptTarget target = ScriptTarget.of(connection);
     if (!target.replicated()) {
-      throw new IOException("This is not a replicated database; use pg_dump or H2's SCRIPT");
+      throw new IOException("This is not a replicated database; use pg_dump");
     }
-    postgres = target.postgres();
+
     connection.setReadOnly(true);
     connection.setAutoCommit(false);
-    out.write(BEGINNING + (postgres ? "PostgreSQL" : "H2") + "\n");
-    if (postgres) {
-      out.write(
-          """
+    out.write(BEGINNING + "PostgreSQL\n");
+    out.write(
+        """
           SET client_encoding = 'UTF8';
           SET standard_conforming_strings = on;
           SET check_function_bodies = false;
           """);
-    }
     boolean more = true;
     while (more) {
       more = copy(connection, ExportRequest.NEXT);
@@ -73,9 +68,7 @@ public final class ScriptWriter {
   private boolean copy(Connection connection, String request) throws IOException, SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet parts = statement.executeQuery(request)) {
-      if (parts.getMetaData().getColumnCount() != 2) {
-        throw new SQLException("An export needs all replicas upgraded and running", "0A000");
-      }
+
       boolean any = false;
       while (parts.next()) {
         any = true;
@@ -97,8 +90,7 @@ public final class ScriptWriter {
   }
 
   private void statement(String sql) throws IOException {
-    StatementSplitter splitter =
-        new StatementSplitter(postgres ? QuestionMarks.UNESCAPE : QuestionMarks.KEEP);
+    StatementSplitter splitter = new StatementSplitter(QuestionMarks.UNESCAPE);
     List<StatementSplitter.Statement> statements = new ArrayList<>();
     for (String line : sql.split("\n", -1)) {
       statements.addAll(splitter.add(line, 0));
@@ -110,15 +102,7 @@ public final class ScriptWriter {
   }
 
   private void row(String text) throws IOException {
-    if (!postgres && openCharacters + text.length() > INSERT_CHARACTERS) {
-      endRows();
-    }
-    if (postgres) {
-      out.write(openCharacters == 0 ? "COPY " + table + " FROM stdin;\n" : "\n");
-    } else {
-      String insert = "INSERT INTO " + table + " OVERRIDING SYSTEM VALUE VALUES\n";
-      out.write(openCharacters == 0 ? insert : ",\n");
-    }
+    out.write(openCharacters == 0 ? "COPY " + table + " FROM stdin;\n" : "\n");
     out.write(text);
     openCharacters += text.length() + 1;
     rows.incrementAndGet();
@@ -126,7 +110,7 @@ public final class ScriptWriter {
 
   private void endRows() throws IOException {
     if (openCharacters > 0) {
-      out.write(postgres ? "\n\\.\n" : ";\n");
+      out.write("\n\\.\n");
       openCharacters = 0;
     }
   }

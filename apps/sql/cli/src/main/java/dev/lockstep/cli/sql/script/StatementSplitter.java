@@ -60,7 +60,7 @@ final class StatementSplitter {
       } else if (!closing.isEmpty()) {
         at = inQuote(text, at);
       } else if (text.startsWith("--", at)) {
-        int end = text.indexOf('\r', at); // ends a comment in both engines
+        int end = text.indexOf('\r', at); // ends a comment
         at = end < 0 ? text.length() : end;
       } else if (text.charAt(at) == ';' && blockDepth == 0) {
         take(ended);

@@ -1,2 +1,2 @@
-/** Reads and runs SQL scripts, including the output of {@code pg_dump} and of H2's SCRIPT. */
+/** Reads and runs SQL scripts, including the output of {@code pg_dump} . */
 package dev.lockstep.cli.sql.script;

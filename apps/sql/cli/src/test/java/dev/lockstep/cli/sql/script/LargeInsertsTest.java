@@ -1,7 +1,6 @@
 package dev.lockstep.cli.sql.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.cli.sql.script.StatementSplitter.Statement;
 import java.sql.SQLException;
@@ -16,16 +15,5 @@ class LargeInsertsTest {
     assertThat(inserts.split(new Statement("INSERT INTO t (\"select\") " + rows, 1))).hasSize(2);
     assertThat(inserts.split(new Statement("INSERT INTO t SELECT 'z' UNION ALL " + rows, 1)))
         .isNull();
-  }
-
-  @Test
-  void aHugeLargeObjectIsNotKeptInMemory() {
-    String part = "INSERT INTO SYSTEM_LOB_STREAM VALUES(0, 0, '" + "x".repeat(1 << 20) + "', NULL)";
-    for (int i = 0; i < 5; i++) {
-      assertThat(inserts.takeLobStatement(part)).isTrue();
-    }
-    assertThatThrownBy(
-            () -> inserts.split(new Statement("INSERT INTO t VALUES (SYSTEM_COMBINE_CLOB(0))", 1)))
-        .hasMessageContaining("5242880");
   }
 }

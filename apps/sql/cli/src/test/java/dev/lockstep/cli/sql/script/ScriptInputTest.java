@@ -71,7 +71,8 @@ class ScriptInputTest {
     assertThat(read((dump + ";\n-- PostgreSQL database dump complete\n").getBytes(UTF_8), null))
         .containsExactly("4 delete from t");
     String export =
-        Character.toString(0xfeff) + "-- A Lockstep database on H2\ninsert into t values\n(1)";
+        Character.toString(0xfeff)
+            + "-- A Lockstep database on PostgreSQL\ninsert into t values\n(1)";
     assertThatThrownBy(() -> read(export.getBytes(UTF_8), null))
         .hasMessageContaining("-- End of the database");
   }

@@ -8,18 +8,15 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a statement is executed under versions 2 and 3 of the SQL rules. The same on all replicas.
+ * How a statement is executed . The same on all replicas.
  *
  * @param plain the statement that draws from the engine's sequences
  * @param numbered the same with parameters for what it draws; null if that is not possible
  * @param listed whether it writes only rows that its text lists or names by their key
- * @param hasTimes whether a text among its values can become a time
  * @param checksumSql {@code numbered} changed to return a hash of each written row if it is {@code
  *     listed}, else their count and the sum of the hashes; null if the engine needs or allows none
  * @param labels of the result, where a rewrite has changed them
- * @param locking empty under version 2
- * @param checksums for a change that returns rows or keys; null unless it is {@code listed}, on
- *     PostgreSQL and under version 3
+ * @param checksums for a change that returns rows or keys; null unless it is {@code listed}
  * @param shape null unless the engine must prove it deterministic
  */
 @NullMarked
@@ -29,7 +26,6 @@ public record Analysis(
     Mode mode,
     Set<Trait> traits,
     boolean listed,
-    boolean hasTimes,
     @Nullable String checksumSql,
     @Nullable List<String> labels,
     Locking locking,
@@ -56,9 +52,7 @@ public record Analysis(
   /** Its mode with the values of one execution. */
   public Mode modeWith(SqlStatement statement) {
     boolean keysInAnyOrder = statement.keys().wanted() && traits.contains(Trait.WRITES) && !listed;
-    return keysInAnyOrder || (hasTimes && TimeTexts.among(statement.parameters()))
-        ? Mode.RECORDED
-        : mode;
+    return keysInAnyOrder ? Mode.RECORDED : mode;
   }
 
   /** The same for an execution that is not proved deterministic. */
@@ -71,7 +65,6 @@ public record Analysis(
         Mode.RECORDED,
         more,
         listed,
-        hasTimes,
         checksumSql,
         labels,
         locking,

@@ -1,12 +1,10 @@
 package dev.lockstep.sql.server.determinism;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.engine.DatabaseSchema;
-import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.Resolution;
 import dev.lockstep.sql.server.engine.TableInfo;
@@ -23,9 +21,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how statements are executed under versions 2 and 3 of the SQL rules, for one state of the
- * schema. The package {@code version1} holds version 1, by which older logs are replayed. Safe for
- * any number of threads.
+ * Decides how statements are executed for one state of the schema. Safe for any number of threads.
  */
 @NullMarked
 public final class Analyzer {
@@ -58,13 +54,6 @@ public final class Analyzer {
     EngineControl.FunctionKind function(String name);
 
     /**
-     * The columns of a statement's result, none for a change; null if the engine rejects it.
-     *
-     * @throws RefusedSql if this replica lacks the memory to find out
-     */
-    @Nullable List<SqlColumn> columnsOrNull(String schema, String sql) throws RefusedSql;
-
-    /**
      * What PostgreSQL makes of a statement with parameters of these types.
      *
      * @throws RefusedSql if it rejects the statement
@@ -74,7 +63,6 @@ public final class Analyzer {
 
   private record Key(String schema, String sql) {}
 
-  private final Dialect dialect;
   private final Source source;
   private final DatabaseSchema schema;
   private final Names names;
@@ -88,21 +76,15 @@ public final class Analyzer {
   private final AtomicLong cachedCharacters = new AtomicLong();
 
   /** Reads the schema of a database in which no transaction is open. */
-  public Analyzer(
-      Dialect dialect,
-      EngineControl control,
-      List<TableInfo> tables,
-      Source source,
-      int rulesVersion)
+  public Analyzer(EngineControl control, List<TableInfo> tables, Source source)
       throws SQLException {
 
     proofs = new Proofs(source);
-    this.dialect = dialect;
     this.source = source;
     schema = control.refresh(tables);
-    names = new Names(dialect, control, source, schema, tables, true, rulesVersion);
-    Names inDefinitions = new Names(dialect, control, source, schema, tables, false, rulesVersion);
-    locks = new LockFinder(dialect, schema, tables, source);
+    names = new Names(control, source, schema, tables, true);
+    Names inDefinitions = new Names(control, source, schema, tables, false);
+    locks = new LockFinder(schema, tables, source);
     code = new StoredCode(inDefinitions, schema, locks);
     numbering = new Numbering(source, names, schema, code, control.sequences().keySet());
     definitions = new DefinitionRules(inDefinitions, schema, code, source, control.placedByOid());
@@ -144,9 +126,7 @@ public final class Analyzer {
    */
   public Analysis byText(String inSchema, SqlStatement statement) throws RefusedSql {
     Analysis analysis = analyze(inSchema, statement.sql());
-    if (dialect == Dialect.H2
-        || analysis.plain().given() == 0
-        || !statement.parameters().isEmpty()) {
+    if (analysis.plain().given() == 0 || !statement.parameters().isEmpty()) {
       return analysis;
     }
     Tokens tokens = Tokens.of(statement.sql());
@@ -168,7 +148,7 @@ public final class Analyzer {
     Key key = new Key(SessionScope.namesOf(inSchema), sql);
     Analysis known = cache.get(key);
     if (known == null) {
-      known = make(key.schema, checked(sql, dialect));
+      known = make(key.schema, checked(sql));
       if (cachedCharacters.addAndGet(3L * sql.length()) > CACHED_CHARACTERS_MAX
           || cache.size() >= CACHED_MAX) {
         cache.clear();
@@ -180,7 +160,7 @@ public final class Analyzer {
   }
 
   /** One statement within the limits, without what follows its last token. */
-  static Tokens checked(String given, Dialect dialect) throws RefusedSql {
+  static Tokens checked(String given) throws RefusedSql {
     if (given.length() > Grammar.SQL_CHARACTERS_MAX) {
       throw new RefusedSql("54000", "the statement is longer than a million characters");
     }
@@ -193,19 +173,13 @@ public final class Analyzer {
     if (list.isEmpty()) {
       throw new RefusedSql("42601", "the statement is empty");
     }
-    Lexer.checkFor(dialect, list);
+    Lexer.checkFor(list);
     Complexity.check(list);
     Tokens tokens = new Tokens(given.substring(0, list.get(list.size() - 1).end()), list);
     if (tokens.has("$") && !tokens.is(0, "CREATE")) {
       throw new RefusedSql("42601", "write ? for a parameter, not $1");
     }
-    if (dialect == Dialect.POSTGRESQL) {
-      return tokens;
-    }
-    String bounded = Bounds.in(tokens.sql(), list);
-    // H2 has no procedures, so CALL only asks for the value of an expression.
-    return Tokens.of(
-        tokens.is(0, "CALL") ? "SELECT" + bounded.substring(list.get(0).end()) : bounded);
+    return tokens;
   }
 
   private Analysis make(String inSchema, Tokens given) throws RefusedSql {
@@ -216,18 +190,12 @@ public final class Analyzer {
           "0A000",
           "the name " + EngineControl.OWN_SCHEMA + " is reserved for Lockstep's own objects");
     }
-    if (!names.has(Ability.COMMITTEE) && Grammar.says(given.list(), "SKIP", "LOCKED")) {
-      throw new RefusedSql(
-          "0A000",
-          "SKIP LOCKED is not possible in a replicated database, where each replica has other rows locked; leave it out, and run the transaction again after a conflict");
-    }
-    if (names.has(Ability.COMMITTEE) && given.is(0, "DO", "LOCK")) {
+    if (given.is(0, "DO", "LOCK")) {
       EngineStatements statements = new EngineStatements(definitions, code, locks);
       return given.is(0, "DO") ? statements.block(given) : statements.tableLock(given);
     }
     boolean setsConstraints =
-        names.has(Ability.SCHEMA_LEASE)
-            && given.is(0, "SET")
+        given.is(0, "SET")
             && given.is(1, "CONSTRAINTS")
             && given.is(given.size() - 1, "IMMEDIATE", "DEFERRED")
             && (given.isName(2) && !given.is(2, "TO", "FROM"));
@@ -236,24 +204,14 @@ public final class Analyzer {
     if (kind == StatementPolicy.Kind.DEFINE || setsConstraints) {
       Plan plan = new Plan(kind, given.sql(), List.of(), Plan.Order.NONE, List.of(), true, false);
       return new Analysis(
-          plan,
-          plan,
-          Analysis.Mode.DIRECT,
-          Set.of(),
-          false,
-          false,
-          null,
-          null,
-          Locking.NONE,
-          null,
-          null);
+          plan, plan, Analysis.Mode.DIRECT, Set.of(), false, null, null, Locking.NONE, null, null);
     }
     Scan scan = new Scan(given, names, inSchema);
-    SingleWrite write = SingleWrite.of(given, inSchema, dialect, schema, source);
+    SingleWrite write = SingleWrite.of(given, inSchema, schema, source);
     StoredCode.Effects effects = effects(given, scan, write, inSchema);
     Set<Trait> traits = effects.traits;
     Tokens tokens = Tokens.of(scan.rewritten());
-    write = SingleWrite.of(tokens, inSchema, dialect, schema, source);
+    write = SingleWrite.of(tokens, inSchema, schema, source);
     if (write != null && (traits.contains(Trait.DRAWS) || traits.contains(Trait.CHANCE))) {
       tokens =
           Tokens.of(
@@ -261,10 +219,7 @@ public final class Analyzer {
                   ? write.withOrderedSource(inSchema, source)
                   : write.withSeedPerRow(new Scan(tokens, names, inSchema).randomCalls));
     }
-    if (write == null
-        && names.has(Ability.OPEN_ORDERS)
-        && scan.traits.contains(Trait.CHANCE)
-        && names.readsRows(tokens)) {
+    if (write == null && scan.traits.contains(Trait.CHANCE) && names.readsRows(tokens)) {
       traits.add(Trait.ORDERED);
       tokens = RandomQueries.withSeedPerRow(tokens, inSchema, names, source);
     }
@@ -281,9 +236,7 @@ public final class Analyzer {
   private StoredCode.Effects effects(
       Tokens tokens, Scan scan, @Nullable SingleWrite write, String inSchema) throws RefusedSql {
     StoredCode.Effects effects = code.of(scan);
-    if (!names.hasTimes(tokens)) {
-      effects.traits.remove(Trait.TIME_TEXT);
-    }
+
     if (write != null) {
       effects.traits.add(Trait.WRITES);
       effects.add(code.ofWrite(write.table.qualified(), !write.isInsert() || tokens.has("UPDATE")));
@@ -297,25 +250,7 @@ public final class Analyzer {
     if (effects.traits.contains(Trait.EXECUTES_LATER) && !isOneCall(tokens, scan)) {
       throw new RefusedSql("0A000", StoredCode.CALL_ALONE);
     }
-    if (scan.unordered != null
-        && !names.has(Ability.OPEN_ORDERS)
-        && !effects.traits.contains(Trait.CATALOG)) {
-      throw new RefusedSql(
-          "0A000",
-          scan.unordered
-              + " takes values in another order on each replica: say ORDER BY within its parentheses");
-    }
-    if (scan.traits.contains(Trait.CHANCE)
-        && !names.has(Ability.OPEN_ORDERS)
-        && !effects.traits.contains(Trait.WRITES)
-        && names.readsRows(tokens)) {
-      throw new RefusedSql(
-          "0A000",
-          "a query would give its random values to other rows on each replica; draw them in the application, or in a SELECT without FROM");
-    }
-    if (names.has(Ability.PROVED_STATEMENTS)) {
-      effects.traits.remove(Trait.TIME_TEXT); // the resolved types decide
-    }
+    effects.traits.remove(Trait.TIME_TEXT); // the resolved types decide
     return effects;
   }
 
@@ -328,23 +263,12 @@ public final class Analyzer {
         && !scan.traits.contains(Trait.ROWS);
   }
 
-  /**
-   * The tables that a definition may change for transactions that are using them, as {@link
-   * dev.lockstep.sql.server.engine.RowLock}s name them.
-   */
-  public Set<String> tablesChangedBy(String definition) throws RefusedSql {
-    Tokens tokens = Tokens.of(definition);
-    return tokens.is(0, "COMMENT") || (tokens.is(0, "CREATE") && !tokens.has("TRIGGER"))
-        ? Set.of()
-        : locks.tablesNamedIn(tokens);
-  }
-
   /** A MERGE, changes within a query, or a change through a view. */
   private void addOtherWrites(Tokens tokens, String inSchema, StoredCode.Effects effects) {
-    List<Integer> targets = SingleWrite.targets(tokens, dialect, inSchema, source);
+    List<Integer> targets = SingleWrite.targets(tokens, inSchema, source);
     boolean unknown = targets.isEmpty() && tokens.is(0, "INSERT", "UPDATE", "DELETE", "MERGE");
     for (int at : targets) {
-      TableInfo table = Inserts.target(tokens.list(), at, dialect, inSchema, source).tableOrNull();
+      TableInfo table = Inserts.target(tokens.list(), at, inSchema, source).tableOrNull();
       if (table == null) {
         unknown = true;
       } else {
@@ -371,11 +295,8 @@ public final class Analyzer {
       String beforeOrdering)
       throws RefusedSql {
     Set<Trait> traits = effects.traits;
-    SingleWrite write = SingleWrite.of(tokens, inSchema, dialect, schema, source);
-    Locking locking =
-        names.has(Ability.CHECKED_LOCKS)
-            ? locks.of(tokens, inSchema, write, effects.locks)
-            : Locking.NONE;
+    SingleWrite write = SingleWrite.of(tokens, inSchema, schema, source);
+    Locking locking = locks.of(tokens, inSchema, write, effects.locks);
     boolean moves =
         locking.recorded()
             || traits.contains(Trait.WRITES)
@@ -386,7 +307,7 @@ public final class Analyzer {
             tokens,
             moves ? StatementPolicy.Kind.CHANGE : given,
             order,
-            Extent.isLimited(tokens.sql(), tokens.list(), dialect, inSchema, source));
+            Extent.isLimited(tokens.sql(), tokens.list(), inSchema, source));
     Scan scan = new Scan(tokens, names, inSchema);
     Plan numbered =
         traits.contains(Trait.DRAWS) ? numbered(tokens, scan, write, inSchema, plain) : plain;
@@ -396,16 +317,13 @@ public final class Analyzer {
     boolean draws = numbered == null || !numbered.ids().isEmpty();
     if (!draws || (numbered != null && Numbering.drawsLikeTheEngine(tokens, scan, numbered))) {
       trouble.remove(Trait.DRAWS);
-      if (names.has(Ability.COMMITTEE)) {
-        traits.add(Trait.COUNTED);
-      }
+      traits.add(Trait.COUNTED);
     }
     if (listed || !traits.contains(Trait.WRITES)) {
       trouble.remove(Trait.CHANCE);
     }
     boolean involved =
         mayFailByPlan(tokens, scan)
-            || (scan.castsTextToTime && !names.has(Ability.PROVED_STATEMENTS))
             || (write != null
                 && (write.hasQuery()
                     || write.cascadesFromManyRows()
@@ -420,20 +338,16 @@ public final class Analyzer {
       mode = Analysis.Mode.REPEATABLE;
     }
     Checksums checksums =
-        dialect == Dialect.POSTGRESQL && numbered != null && write != null && !write.hasQuery()
-            ? new Checksums(numbered.sql(), write, locking, names.has(Ability.LOADABLE_ROWS))
+        numbered != null && write != null && !write.hasQuery()
+            ? new Checksums(numbered.sql(), write, locking)
             : null;
     String checksum =
         checksums == null || write == null || write.returnsRows()
             ? null
             : listed ? checksums.ofEachRow() : checksums.ofAllRows();
-    // H2 labels a subquery with its text.
-    boolean relabelled =
-        dialect == Dialect.H2
-            && !beforeOrdering.equals(tokens.sql())
-            && tokens.list().stream().anyMatch(token -> token.depth() > 0 && token.is("SELECT"));
+
     List<SqlColumn> columns =
-        write == null && (relabelled || (draws && numbered != null))
+        write == null && draws && numbered != null
             ? source.columnsOrNull(inSchema, beforeOrdering)
             : null;
     // Replicas vouch for such a read in any case, and do not execute it again.
@@ -446,14 +360,11 @@ public final class Analyzer {
         mode,
         Collections.unmodifiableSet(traits),
         listed,
-        !names.has(Ability.PROVED_STATEMENTS) && names.hasTimes(tokens),
         checksum,
         columns == null ? null : columns.stream().map(SqlColumn::label).toList(),
         locking,
-        names.has(Ability.CHECKED_LOCKS) && listed ? checksums : null,
-        names.has(Ability.PROVED_STATEMENTS) && dialect == Dialect.POSTGRESQL && !compared
-            ? Shape.of(tokens)
-            : null);
+        listed ? checksums : null,
+        !compared ? Shape.of(tokens) : null);
   }
 
   private @Nullable Plan numbered(

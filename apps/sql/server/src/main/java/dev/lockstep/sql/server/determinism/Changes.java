@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server.determinism;
 
-import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.TableInfo;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -12,13 +11,11 @@ import java.util.stream.Collectors;
  */
 public final class Changes {
   private final List<Token> tokens;
-  private final Dialect dialect;
   private final String schema;
   private final KnownTables tables;
 
-  public Changes(List<Token> tokens, Dialect dialect, String schema, KnownTables tables) {
+  public Changes(List<Token> tokens, String schema, KnownTables tables) {
     this.tokens = tokens;
-    this.dialect = dialect;
     this.schema = schema;
     this.tables = tables;
   }
@@ -29,13 +26,9 @@ public final class Changes {
    * @param completionOrNull what is added to it, if it is an INSERT
    */
   public static void check(
-      List<Token> tokens,
-      Inserts.Completion completionOrNull,
-      Dialect dialect,
-      String schema,
-      KnownTables tables)
+      List<Token> tokens, Inserts.Completion completionOrNull, String schema, KnownTables tables)
       throws RefusedSql {
-    Changes changes = new Changes(tokens, dialect, schema, tables);
+    Changes changes = new Changes(tokens, schema, tables);
     for (int i = 0; i < tokens.size(); i++) {
       int name = changes.targetAt(i);
       if (name >= 0) {
@@ -56,13 +49,13 @@ public final class Changes {
 
   private void check(int first, int nameAt, Inserts.Completion completionOrNull) throws RefusedSql {
     int name = !is(nameAt, "ONLY") ? nameAt : isSymbol(nameAt + 1, "(") ? nameAt + 2 : nameAt + 1;
-    Inserts.Target target = Inserts.target(tokens, name, dialect, schema, tables);
+    Inserts.Target target = Inserts.target(tokens, name, schema, tables);
     TableInfo table = target.tableOrNull();
     if (table == null) {
       refuseIfThere(tokens.subList(Math.min(name, target.next()), target.next()));
       return;
     }
-    List<TableInfo.Column> chosen = Inserts.chosen(table, dialect, schema);
+    List<TableInfo.Column> chosen = Inserts.chosen(table, schema);
     if (chosen.isEmpty()) {
       return;
     }
@@ -81,9 +74,7 @@ public final class Changes {
   /** Of what is not there the engine has its say. */
   private void refuseIfThere(List<Token> name) throws RefusedSql {
     String text = name.stream().map(Token::text).collect(Collectors.joining());
-    try {
-      tables.resultColumns(schema, "SELECT * FROM " + text);
-    } catch (RefusedSql notThere) {
+    if (tables.columnsOrNull(schema, "SELECT * FROM " + text) == null) {
       return;
     }
     throw new RefusedSql(
@@ -110,7 +101,7 @@ public final class Changes {
   }
 
   private void checkNamed(int list, List<TableInfo.Column> chosen) throws RefusedSql {
-    List<String> named = isSymbol(list, "(") ? Inserts.names(tokens, list, dialect) : List.of();
+    List<String> named = isSymbol(list, "(") ? Inserts.names(tokens, list) : List.of();
     for (TableInfo.Column column : chosen) {
       if (!named.contains(column.name())) {
         throw leftToTheDatabase(column);
@@ -120,7 +111,7 @@ public final class Changes {
 
   private void checkWithin(int first, TableInfo table) throws RefusedSql {
     Inserts.Completion needed =
-        Inserts.complete(tokens.subList(first, tokens.size()), dialect, schema, tables);
+        Inserts.complete(tokens.subList(first, tokens.size()), schema, tables);
     if (needed != null && !needed.isEmpty()) {
       throw new RefusedSql(
           "0A000",

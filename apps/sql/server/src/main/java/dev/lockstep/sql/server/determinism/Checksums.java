@@ -20,7 +20,7 @@ public final class Checksums {
   private final List<String> keys;
   private final String hidden;
 
-  Checksums(String sql, SingleWrite write, Locking locking, boolean bounded) {
+  Checksums(String sql, SingleWrite write, Locking locking) {
     this.sql = sql;
     returnsRows = write.returnsRows();
     keys = IntStream.range(0, locking.columns().size()).mapToObj(i -> "key" + i).toList();
@@ -32,7 +32,8 @@ public final class Checksums {
     hidden =
         columns
             + "pg_catalog.hashtextextended("
-            + (bounded ? EngineControl.OWN_SCHEMA + ".bounded(" : "(")
+            + EngineControl.OWN_SCHEMA
+            + ".bounded("
             + LockTargets.text("", stored)
             + "), 0) AS hash";
   }

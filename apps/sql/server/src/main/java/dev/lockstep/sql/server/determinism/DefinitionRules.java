@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server.determinism;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.TableInfo;
@@ -12,39 +11,23 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which schema changes versions 2 and 3 of the SQL rules accept, as far as their text tells. The
- * engine checks the resulting schema; see {@link
- * dev.lockstep.sql.server.engine.EngineControl#define}.
+ * Which schema changes the SQL rules accept, as far as their text tells. The engine checks the
+ * resulting schema; see {@link dev.lockstep.sql.server.engine.EngineControl#define}.
  */
 @NullMarked
 public final class DefinitionRules {
   private static final String[] MODIFIERS = {
-    "OR",
-    "REPLACE",
-    "UNIQUE",
-    "NULLS",
-    "NOT",
-    "ALL",
-    "DISTINCT",
-    "CACHED",
-    "MEMORY",
-    "UNLOGGED",
-    "RECURSIVE",
-    "FORCE",
-    "HASH",
-    "SPATIAL"
+    "OR", "REPLACE", "UNIQUE", "NULLS", "NOT", "ALL", "DISTINCT", "UNLOGGED", "RECURSIVE"
   };
 
   private static final String[] OBJECTS = {
-    "TABLE", "INDEX", "VIEW", "SCHEMA", "SEQUENCE", "DOMAIN", "TYPE", "PRIMARY"
+    "TABLE", "INDEX", "VIEW", "SCHEMA", "SEQUENCE", "DOMAIN", "TYPE"
   };
 
-  /** On H2 these would be Java code. */
   private static final String[] CODE = {"FUNCTION", "TRIGGER", "AGGREGATE"};
 
   /**
@@ -61,7 +44,6 @@ public final class DefinitionRules {
   private final DatabaseSchema schema;
   private final StoredCode code;
   private final Analyzer.Source source;
-  private final boolean postgres;
 
   private final Map<String, String> placedByOid;
 
@@ -82,7 +64,6 @@ public final class DefinitionRules {
     this.schema = schema;
     this.code = code;
     this.source = source;
-    postgres = names.dialect() == Dialect.POSTGRESQL;
   }
 
   /**
@@ -93,9 +74,7 @@ public final class DefinitionRules {
   public Definition plan(String inSchema, String sql) throws RefusedSql {
     Tokens tokens = Tokens.of(sql);
     int object = objectAt(tokens);
-    if (names.has(Ability.PROVED_STATEMENTS)) {
-      checkPlacedByOid(tokens);
-    }
+    checkPlacedByOid(tokens);
     if (!tokens.is(0, "CREATE", "ALTER")) {
       return new Definition(sql, List.of(), List.of());
     }
@@ -123,12 +102,6 @@ public final class DefinitionRules {
     TableInfo altered = tokens.is(0, "ALTER") ? alteredTable(tokens, inSchema) : null;
     List<Obstacle> obstacles =
         altered == null ? new ArrayList<>() : obstacles(tokens, scan, altered);
-    if (!postgres || !names.has(Ability.PROVED_STATEMENTS)) {
-      return new Definition(
-          rewritten.sql(),
-          Stream.ofNullable(postgres ? TimeTexts.probe(rewritten) : null).toList(),
-          obstacles);
-    }
     DefinitionValues values = new DefinitionValues(source, inSchema, rewritten);
     values.check();
     if (altered != null) {
@@ -149,10 +122,7 @@ public final class DefinitionRules {
     for (Token token : tokens.list()) {
       if (token.isName()
           && tables.stream()
-              .anyMatch(
-                  each ->
-                      each.endsWith(
-                          "." + Dialect.quoted(Rewriter.stored(token, names.dialect()))))) {
+              .anyMatch(each -> each.endsWith("." + Dialect.quoted(Rewriter.stored(token))))) {
         throw refused(
             "the rows of "
                 + token.text()
@@ -163,7 +133,7 @@ public final class DefinitionRules {
 
   /** Checks the text for the engine that a checkpoint holds, which may be forged. */
   public void checkStored(String sql) throws RefusedSql {
-    Tokens tokens = Analyzer.checked(sql, names.dialect());
+    Tokens tokens = Analyzer.checked(sql);
     if (Grammar.kind(tokens.list()) != StatementPolicy.Kind.DEFINE) {
       throw refused("one of its definitions is none");
     }
@@ -172,25 +142,6 @@ public final class DefinitionRules {
     if (refusal != null) {
       throw refused(refusal);
     }
-  }
-
-  /** Statements that make defaults of version 1 of the rules use the group's time and seed. */
-  public List<String> upgradeDefaults() throws RefusedSql {
-    List<String> changes = new ArrayList<>();
-    for (DatabaseSchema.Expression each : schema.expressions()) {
-      String rewritten = new Scan(Tokens.of(each.sql()), names, "").rewritten();
-      if (!rewritten.equals(each.sql())) {
-        changes.add(
-            "ALTER TABLE "
-                + (postgres ? "ONLY " : "")
-                + each.table()
-                + " ALTER COLUMN "
-                + Dialect.quoted(each.column())
-                + (each.onUpdate() ? " SET ON UPDATE " : " SET DEFAULT ")
-                + rewritten);
-      }
-    }
-    return changes;
   }
 
   /**
@@ -217,24 +168,13 @@ public final class DefinitionRules {
     while (tokens.is(0, "CREATE") && tokens.is(at, MODIFIERS)) {
       at++;
     }
-    if (!tokens.is(at, OBJECTS) && !(postgres && tokens.is(at, CODE))) {
+    if (!tokens.is(at, OBJECTS) && !(tokens.is(at, CODE))) {
       throw refused(
           tokens.text(0, Math.min(at + 1, tokens.size())).toUpperCase(Locale.ROOT)
               + " is not possible in a replicated database: tables, indexes, views, schemas, sequences, domains and types can be defined"
-              + (postgres
-                  ? ", and functions, aggregates and triggers in SQL or PL/pgSQL"
-                  : "; put the work of triggers and functions into the application's transactions"));
+              + (", and functions, aggregates and triggers in SQL or PL/pgSQL"));
     }
-    int engine = tokens.find(at, Definitions.queryAt(tokens.list()), 0, "ENGINE");
-    if (!postgres
-        && tokens.is(0, "CREATE")
-        && tokens.is(at, "TABLE")
-        && engine > at + 1
-        && tokens.is(engine, "ENGINE")
-        && !tokens.is(engine - 1, "EXISTS")) {
-      throw refused(
-          "a table ENGINE is not possible: replicas reach nothing but their own database");
-    }
+
     return at;
   }
 
@@ -273,9 +213,7 @@ public final class DefinitionRules {
     }
     String quote = quoteOf(quoted);
     String rewritten = new Scan(Tokens.of(unquoted(quoted)), names, "").rewritten();
-    if (names.has(Ability.COMMITTEE)) {
-      rewritten = FunctionBodies.rewritten(Tokens.of(rewritten), names);
-    }
+    rewritten = FunctionBodies.rewritten(Tokens.of(rewritten), names);
     return quote + (dollars ? rewritten : rewritten.replace("'", "''")) + quote;
   }
 
@@ -299,11 +237,7 @@ public final class DefinitionRules {
                 + " changes its value, so stored rows might not load from a checkpoint later; in a table it is possible only as a default. Check the value in the application");
       }
     }
-    List<Integer> unstable = new ArrayList<>(scan.unstable);
-    if (names.has(Ability.PROVED_STATEMENTS)) {
-      unstable.addAll(scan.localOnH2);
-    }
-    for (int at : unstable) {
+    for (int at : scan.unstable) {
       boolean later =
           tokens.is(clauseOf(tokens, at), "DEFAULT")
               && !tokens.is(object, "DOMAIN")
@@ -349,7 +283,7 @@ public final class DefinitionRules {
     traits.removeAll(List.of(Trait.TIME, Trait.TIME_TEXT));
     if (limits.open()
         || !traits.isEmpty()
-        || !Extent.isLimited(filling.sql(), filling.list(), names.dialect(), inSchema, source)) {
+        || !Extent.isLimited(filling.sql(), filling.list(), inSchema, source)) {
       throw refused(
           "a table is not filled while it is made by a query that may take long or differ between replicas; make it WITH NO DATA, and fill it with INSERT ... SELECT");
     }
@@ -371,10 +305,7 @@ public final class DefinitionRules {
       if (scan.castsTextToTime
           && names.isText(column.name())
           && tokens.list().stream()
-              .anyMatch(
-                  token ->
-                      token.isName()
-                          && Rewriter.stored(token, names.dialect()).equals(column.name()))) {
+              .anyMatch(token -> token.isName() && Rewriter.stored(token).equals(column.name()))) {
         obstacles.add(
             new Obstacle(
                 rows + " WHERE " + TimeTexts.condition(column.name()),
@@ -421,10 +352,8 @@ public final class DefinitionRules {
   private @Nullable TableInfo alteredTable(Tokens tokens, String inSchema) {
     int at = tokens.is(2, "IF") ? 4 : 2;
     at += tokens.is(at, "ONLY") ? 1 : 0;
-    if (names.has(Ability.PROVED_STATEMENTS)) {
-      at += tokens.is(at, "(") ? 1 : 0;
-      at += tokens.is(at + 1, ".") && tokens.is(at + 3, ".") ? 2 : 0; // the database's name
-    }
-    return Inserts.target(tokens.list(), at, names.dialect(), inSchema, source).tableOrNull();
+    at += tokens.is(at, "(") ? 1 : 0;
+    at += tokens.is(at + 1, ".") && tokens.is(at + 3, ".") ? 2 : 0; // the database's name
+    return Inserts.target(tokens.list(), at, inSchema, source).tableOrNull();
   }
 }

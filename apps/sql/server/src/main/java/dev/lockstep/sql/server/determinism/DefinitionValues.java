@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server.determinism;
 
-import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.Resolution;
 import dev.lockstep.sql.server.engine.TableInfo;
 import java.util.ArrayList;
@@ -10,9 +9,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Checks the values that a PostgreSQL definition computes while it is made, under version 3 of the
- * SQL rules. Every replica commits a definition without comparing it, so they must be proved equal.
- * The engine checks the expressions that a definition stores.
+ * Checks the values that a PostgreSQL definition computes while it is made. Every replica commits a
+ * definition without comparing it, so they must be proved equal. The engine checks the expressions
+ * that a definition stores.
  */
 @NullMarked
 final class DefinitionValues {
@@ -108,7 +107,7 @@ final class DefinitionValues {
     List<String> named =
         IntStream.range(from, to)
             .filter(tokens::isName)
-            .mapToObj(at -> Rewriter.stored(tokens.get(at), Dialect.POSTGRESQL))
+            .mapToObj(at -> Rewriter.stored(tokens.get(at)))
             .toList();
     return table.columns().stream()
         .map(TableInfo.Column::name)

@@ -64,7 +64,6 @@ record EngineStatements(DefinitionRules definitions, StoredCode code, LockFinder
         Analysis.Mode.RECORDED,
         Set.copyOf(traits),
         false,
-        false,
         null,
         null,
         new Locking(whole, Set.of(), List.of(), List.of(), null, !whole.isEmpty()),

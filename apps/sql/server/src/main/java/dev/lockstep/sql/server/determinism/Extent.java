@@ -57,8 +57,7 @@ public final class Extent {
   private Extent() {}
 
   /** Whether a statement that reads or changes rows is limited. */
-  public static boolean isLimited(
-      String sql, List<Token> tokens, Dialect dialect, String schema, KnownTables tables)
+  public static boolean isLimited(String sql, List<Token> tokens, String schema, KnownTables tables)
       throws RefusedSql {
     int query = -1;
     int parts = 0;
@@ -109,8 +108,7 @@ public final class Extent {
       return false;
     }
     String text = sql.substring(tokens.get(query).begin(), end(tokens));
-    return Orders.parsed(text) instanceof PlainSelect select
-        && isLimited(select, dialect, schema, tables);
+    return Orders.parsed(text) instanceof PlainSelect select && isLimited(select, schema, tables);
   }
 
   /** Without the {@code WITH DATA} that may follow the query of a new table. */
@@ -121,8 +119,7 @@ public final class Extent {
         : tokens.get(last).end();
   }
 
-  private static boolean isLimited(
-      PlainSelect select, Dialect dialect, String schema, KnownTables tables) {
+  private static boolean isLimited(PlainSelect select, String schema, KnownTables tables) {
     List<FromItem> items = new ArrayList<>();
     List<Expression> conditions = new ArrayList<>();
     split(select.getWhere(), conditions);
@@ -138,14 +135,14 @@ public final class Extent {
     }
     List<Source> sources = new ArrayList<>();
     for (FromItem item : items) {
-      Source source = item instanceof Table table ? source(table, dialect, schema, tables) : null;
+      Source source = item instanceof Table table ? source(table, schema, tables) : null;
       if (source == null || sources.size() == TABLES_MAX) {
         return false;
       }
       sources.add(source);
     }
     return sources.size() < 2
-        || sources.stream().anyMatch(first -> isReached(first, sources, conditions, dialect));
+        || sources.stream().anyMatch(first -> isReached(first, sources, conditions));
   }
 
   /**
@@ -159,15 +156,15 @@ public final class Extent {
     }
   }
 
-  private static Source source(Table table, Dialect dialect, String schema, KnownTables tables) {
+  private static Source source(Table table, String schema, KnownTables tables) {
     TableInfo info =
         tables.findOrNull(
             table.getSchemaName() == null
-                ? schema.isEmpty() ? dialect.defaultSchema() : schema
-                : Orders.stored(table.getSchemaName(), dialect),
-            Orders.stored(table.getName(), dialect));
+                ? schema.isEmpty() ? Dialect.DEFAULT_SCHEMA : schema
+                : Orders.stored(table.getSchemaName()),
+            Orders.stored(table.getName()));
     String name = table.getAlias() == null ? table.getName() : table.getAlias().getName();
-    return info == null ? null : new Source(Orders.stored(name, dialect), info);
+    return info == null ? null : new Source(Orders.stored(name), info);
   }
 
   private static void split(Expression conditionOrNull, List<Expression> into) {
@@ -181,13 +178,13 @@ public final class Extent {
 
   /** Whether each row of one table leads to one row at most of each other. */
   private static boolean isReached(
-      Source first, List<Source> sources, List<Expression> conditions, Dialect dialect) {
+      Source first, List<Source> sources, List<Expression> conditions) {
     Set<Source> known = new HashSet<>(List.of(first));
     boolean more = true;
     while (more) {
       more = false;
       for (Source next : sources) {
-        if (!known.contains(next) && isLookedUp(next, known, sources, conditions, dialect)) {
+        if (!known.contains(next) && isLookedUp(next, known, sources, conditions)) {
           known.add(next);
           more = true;
         }
@@ -197,18 +194,14 @@ public final class Extent {
   }
 
   private static boolean isLookedUp(
-      Source table,
-      Set<Source> known,
-      List<Source> sources,
-      List<Expression> conditions,
-      Dialect dialect) {
+      Source table, Set<Source> known, List<Source> sources, List<Expression> conditions) {
     Set<String> given = new HashSet<>();
     for (Expression condition : conditions) {
       if (condition instanceof EqualsTo equal) {
         Expression left = equal.getLeftExpression();
         Expression right = equal.getRightExpression();
-        addIfGiven(left, right, table, known, sources, dialect, given);
-        addIfGiven(right, left, table, known, sources, dialect, given);
+        addIfGiven(left, right, table, known, sources, given);
+        addIfGiven(right, left, table, known, sources, given);
       }
     }
     return !table.table.primaryKey().isEmpty() && given.containsAll(table.table.primaryKey());
@@ -220,28 +213,26 @@ public final class Extent {
       Source table,
       Set<Source> known,
       List<Source> sources,
-      Dialect dialect,
       Set<String> given) {
-    if (!(of instanceof Column column) || !table.equals(sourceOrNull(column, sources, dialect))) {
+    if (!(of instanceof Column column) || !table.equals(sourceOrNull(column, sources))) {
       return;
     }
     boolean isKnown =
         by instanceof JdbcParameter
             || by instanceof LongValue
             || by instanceof StringValue
-            || by instanceof Column other && known.contains(sourceOrNull(other, sources, dialect));
+            || by instanceof Column other && known.contains(sourceOrNull(other, sources));
     if (isKnown) {
-      given.add(Orders.stored(column.getColumnName(), dialect));
+      given.add(Orders.stored(column.getColumnName()));
     }
   }
 
-  private static Source sourceOrNull(Column column, List<Source> sources, Dialect dialect) {
+  private static Source sourceOrNull(Column column, List<Source> sources) {
     String of = column.getTable() == null ? null : column.getTable().getName();
-    String name = Orders.stored(column.getColumnName(), dialect);
+    String name = Orders.stored(column.getColumnName());
     List<Source> found =
         sources.stream()
-            .filter(
-                each -> of == null ? each.has(name) : each.name.equals(Orders.stored(of, dialect)))
+            .filter(each -> of == null ? each.has(name) : each.name.equals(Orders.stored(of)))
             .toList();
     return found.size() == 1 ? found.get(0) : null;
   }

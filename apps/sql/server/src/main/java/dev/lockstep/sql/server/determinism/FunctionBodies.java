@@ -30,7 +30,7 @@ final class FunctionBodies {
       if (body.is(at, "NOTIFY")
           && body.isName(at + 1)
           && (end == at + 2 || (end == at + 4 && body.is(at + 3, Token.Kind.STRING)))) {
-        String channel = Rewriter.stored(body.get(at + 1), names.dialect()).replace("'", "''");
+        String channel = Rewriter.stored(body.get(at + 1)).replace("'", "''");
         edits.add(
             body.replace(
                 at,
@@ -72,7 +72,7 @@ final class FunctionBodies {
           || body.is(at, "SELECT", "TABLE", "INTO", "USING", "LOOP", "FOUND", "QUERY")
           || (body.isName(at)
               && body.is(at + 1, "(")
-              && mayRead(Rewriter.stored(body.get(at), names.dialect()), names))) {
+              && mayRead(Rewriter.stored(body.get(at)), names))) {
         return false;
       }
     }

@@ -31,11 +31,7 @@ public record FunctionPolicy(Action action, String advice) {
     /** A reserved value of the sequence takes its place, where it is evaluated once. */
     NEXT_VALUE,
     /** It is refused. */
-    REFUSE,
-    /** It is refused unless it says in which order it takes its values. */
-    NEEDS_ORDER,
-    /** It is refused in statements that change something. */
-    REFUSE_IN_CHANGES
+    REFUSE
   }
 
   private static final Map<String, FunctionPolicy> CALLED = new TreeMap<>();
@@ -170,36 +166,6 @@ public record FunctionPolicy(Action action, String advice) {
         "LOWRITE");
 
     called(Action.REFUSE, "a short value may become a very long one; unpack it yourself", "EXPAND");
-
-    String order = "say ORDER BY within its parentheses";
-    called(
-        Action.NEEDS_ORDER,
-        order,
-        "ARRAY_AGG",
-        "STRING_AGG",
-        "LISTAGG",
-        "GROUP_CONCAT",
-        "JSON_AGG",
-        "JSONB_AGG",
-        "JSON_ARRAYAGG",
-        "JSON_OBJECT_AGG",
-        "JSONB_OBJECT_AGG",
-        "JSON_OBJECTAGG",
-        "XMLAGG");
-    String ranks =
-        "rows with equal values may be numbered in another order on each replica; read"
-            + " the rows, and change them in a second statement";
-    called(
-        Action.REFUSE_IN_CHANGES,
-        ranks,
-        "ROW_NUMBER",
-        "NTILE",
-        "FIRST_VALUE",
-        "LAST_VALUE",
-        "NTH_VALUE",
-        "LAG",
-        "LEAD",
-        "ANY_VALUE");
   }
 
   /**

@@ -7,10 +7,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * What the words of a statement tell under every version of the SQL rules. Old logs depend on these
- * answers.
- */
+/** What the words of a statement tell . */
 @NullMarked
 public final class Grammar {
   public static final int SQL_CHARACTERS_MAX = 1 << 20;
@@ -48,9 +45,7 @@ public final class Grammar {
     }
     for (int i = 0; i < tokens.size(); i++) {
       Token token = tokens.get(i);
-      // H2 reads what a change has done: FINAL TABLE (INSERT ...).
-      boolean mayChange = first.equals("WITH") || i > 1 && tokens.get(i - 2).is("TABLE");
-      boolean changes = mayChange && CHANGING.contains(token.upper());
+      boolean changes = first.equals("WITH") && CHANGING.contains(token.upper());
       if (token.kind() == Token.Kind.WORD && (changes || locks(tokens, i))) {
         return Kind.CHANGE;
       }
@@ -83,5 +78,26 @@ public final class Grammar {
   public static boolean says(List<Token> tokens, String word, String next) {
     return IntStream.range(1, tokens.size())
         .anyMatch(i -> tokens.get(i - 1).is(word) && tokens.get(i).is(next));
+  }
+
+  /** Whether the name before a parenthesis is that of a table, and its columns follow. */
+  static boolean isTable(List<Token> tokens, int at) {
+    if (at == 0) {
+      return true;
+    }
+    Token before = tokens.get(at - 1);
+    boolean indexes =
+        before.is("ON")
+            && tokens.get(0).is("CREATE")
+            && (tokens.get(1).is("INDEX") || tokens.get(1).is("UNIQUE"));
+    return indexes
+        || before.isSymbol(".")
+        || before.is("INTO")
+        || before.is("TABLE")
+        || before.is("EXISTS")
+        || before.is("REFERENCES")
+        || before.is("VIEW")
+        || before.is("WITH")
+        || before.is("RECURSIVE");
   }
 }

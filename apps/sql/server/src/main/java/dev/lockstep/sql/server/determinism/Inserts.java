@@ -101,11 +101,10 @@ public final class Inserts {
   }
 
   /** The columns for which the engine would choose a value that may differ. */
-  static List<TableInfo.Column> chosen(TableInfo table, Dialect dialect, String schema)
-      throws RefusedSql {
+  static List<TableInfo.Column> chosen(TableInfo table, String schema) throws RefusedSql {
     List<TableInfo.Column> chosen = new ArrayList<>();
     for (TableInfo.Column column : table.columns()) {
-      if (isChosen(column, dialect, schema)) {
+      if (isChosen(column, schema)) {
         chosen.add(column);
       }
     }
@@ -113,19 +112,18 @@ public final class Inserts {
   }
 
   /** Whether the engine would choose a value for the column that may differ. */
-  private static boolean isChosen(TableInfo.Column column, Dialect dialect, String schema)
-      throws RefusedSql {
+  private static boolean isChosen(TableInfo.Column column, String schema) throws RefusedSql {
     if (column.computed()) {
       return false;
     }
     return column.identity()
         || column.defaultOrNull() != null
-            && isVolatile(Lexer.tokens(column.defaultOrNull()), dialect, schema);
+            && isVolatile(Lexer.tokens(column.defaultOrNull()), schema);
   }
 
-  static boolean isVolatile(List<Token> tokens, Dialect dialect, String schema) throws RefusedSql {
+  static boolean isVolatile(List<Token> tokens, String schema) throws RefusedSql {
     for (int i = 0; i < tokens.size(); i++) {
-      if (Rewriter.findOrNull(tokens, i, dialect, schema) != null) {
+      if (Rewriter.findOrNull(tokens, i, schema) != null) {
         return true;
       }
     }
@@ -138,19 +136,18 @@ public final class Inserts {
   record Target(TableInfo tableOrNull, int next) {}
 
   /** The table whose name begins at this token. */
-  static Target target(
-      List<Token> tokens, int at, Dialect dialect, String schema, KnownTables tables) {
+  static Target target(List<Token> tokens, int at, String schema, KnownTables tables) {
     List<String> parts = new ArrayList<>();
     int next = Math.min(at, tokens.size());
     for (int i = at; i < tokens.size() && tokens.get(i).isName(); i += 2) {
-      parts.add(Rewriter.stored(tokens.get(i), dialect));
+      parts.add(Rewriter.stored(tokens.get(i)));
       next = i + 1;
       if (next == tokens.size() || !tokens.get(next).isSymbol(".")) {
         break;
       }
     }
     if (parts.size() == 1) {
-      parts.add(0, schema.isEmpty() ? dialect.defaultSchema() : schema);
+      parts.add(0, schema.isEmpty() ? Dialect.DEFAULT_SCHEMA : schema);
     }
     return new Target(
         parts.size() == 2 ? tables.findOrNull(parts.get(0), parts.get(1)) : null, next);
@@ -173,25 +170,25 @@ public final class Inserts {
   }
 
   /** The columns of the list whose parenthesis opens here; of a field or an element, its column. */
-  static List<String> names(List<Token> tokens, int open, Dialect dialect) {
+  static List<String> names(List<Token> tokens, int open) {
     return items(tokens, open).stream()
         .map(tokens::get)
-        .map(token -> token.isName() ? Rewriter.stored(token, dialect) : "")
+        .map(token -> token.isName() ? Rewriter.stored(token) : "")
         .toList();
   }
 
   /** What must be added; null for nothing. */
-  public static Completion complete(
-      List<Token> tokens, Dialect dialect, String schema, KnownTables tables) throws RefusedSql {
+  public static Completion complete(List<Token> tokens, String schema, KnownTables tables)
+      throws RefusedSql {
     if (tokens.size() < 3 || !tokens.get(1).is("INTO")) {
       return null;
     }
-    Target target = target(tokens, 2, dialect, schema, tables);
+    Target target = target(tokens, 2, schema, tables);
     TableInfo table = target.tableOrNull;
     if (table == null) {
       return null;
     }
-    List<TableInfo.Column> chosen = chosen(table, dialect, schema);
+    List<TableInfo.Column> chosen = chosen(table, schema);
     if (chosen.isEmpty()) {
       return null;
     }
@@ -210,7 +207,7 @@ public final class Inserts {
             && !tokens.get(at + 1).is("SELECT");
     if (named) {
       int close = Rewriter.closing(tokens, at);
-      names.addAll(names(tokens, at, dialect));
+      names.addAll(names(tokens, at));
       Set<String> given = new HashSet<>(names);
       for (TableInfo.Column column : chosen) {
         if (!given.contains(column.name())) {
@@ -221,21 +218,19 @@ public final class Inserts {
       at = close + 1;
     } else {
       table.columns().forEach(column -> names.add(column.name()));
-      checkAllAreGiven(tokens, at, dialect, chosen.get(0));
+      checkAllAreGiven(tokens, at, chosen.get(0));
     }
     return values(tokens, at, table, chosen, missing, names, named, completion);
   }
 
-  /** Without names of columns: PostgreSQL fills up a query's rows, and H2 has forms of its own. */
-  private static void checkAllAreGiven(
-      List<Token> tokens, int from, Dialect dialect, TableInfo.Column chosen) throws RefusedSql {
+  /** Without names of columns: PostgreSQL fills up a query's rows. */
+  private static void checkAllAreGiven(List<Token> tokens, int from, TableInfo.Column chosen)
+      throws RefusedSql {
     int at = from < tokens.size() && tokens.get(from).is("OVERRIDING") ? from + 3 : from;
     if (at >= tokens.size() || tokens.get(at).is("VALUES") || tokens.get(at).is("DEFAULT")) {
       return;
     }
-    if (dialect != Dialect.H2 || !tokens.get(at).is("SELECT") && !tokens.get(at).is("WITH")) {
-      throw Changes.leftToTheDatabase(chosen);
-    }
+    throw Changes.leftToTheDatabase(chosen);
   }
 
   private static Completion values(

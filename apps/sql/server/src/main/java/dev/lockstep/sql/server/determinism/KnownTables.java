@@ -1,6 +1,8 @@
 package dev.lockstep.sql.server.determinism;
 
+import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.server.engine.TableInfo;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -10,10 +12,6 @@ public interface KnownTables {
   /** A table by its names as stored, or null. */
   @Nullable TableInfo findOrNull(String schema, String name);
 
-  /**
-   * How many columns the result of a query has.
-   *
-   * @throws RefusedSql if the engine does not understand it
-   */
-  int resultColumns(String schema, String sql) throws RefusedSql;
+  /** The columns of a statement's result, none for a change; null if the engine rejects it. */
+  @Nullable List<SqlColumn> columnsOrNull(String schema, String sql);
 }

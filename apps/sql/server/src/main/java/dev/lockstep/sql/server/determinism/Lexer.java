@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server.determinism;
 
-import dev.lockstep.sql.server.engine.Dialect;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -45,7 +44,7 @@ public final class Lexer {
       int begin = at;
       boolean control = c < ' ' && !Character.isWhitespace(c);
       if (control || c > '~' && !Character.isLetter(c) || sql.startsWith("//", at)) {
-        // To H2 the first is a space and the last a comment; to PostgreSQL the second is a letter.
+        // PostgreSQL may read these otherwise, the second as a letter.
         throw unclear(sql.substring(at, Math.min(sql.length(), at + 2)));
       } else if (Character.isWhitespace(c)) {
         at++;
@@ -95,19 +94,18 @@ public final class Lexer {
   }
 
   /** Refuses what this engine would cut elsewhere than it was cut here. */
-  public static void checkFor(Dialect dialect, List<Token> tokens) throws RefusedSql {
+  public static void checkFor(List<Token> tokens) throws RefusedSql {
     Token last = null;
     for (Token token : tokens) {
       if (token.kind() == Token.Kind.STRING) {
         String text = token.text();
         boolean escapes = !text.startsWith("$") && text.contains("\\'");
-        boolean tagged = text.startsWith("$") && !text.startsWith("$$");
-        boolean foreign = dialect == Dialect.H2 && (tagged || escapes && !text.startsWith("'"));
+
         // A text that goes on in the next line has the escapes of its first part.
         boolean goesOn = escapes && last != null && last.kind() == Token.Kind.STRING;
         boolean touches =
             last != null && last.kind() == Token.Kind.NUMBER && last.end() == token.begin();
-        if (foreign || goesOn || touches) {
+        if (goesOn || touches) {
           throw unclear("the quotes of a text");
         }
       }

@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server.determinism;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.TableInfo;
@@ -28,7 +27,6 @@ final class Limits {
 
   private final Tokens tokens;
   private final String schema;
-  private final Dialect dialect;
   private final Names names;
   private final Analyzer.Source source;
   private final List<Tokens.Edit> edits = new ArrayList<>();
@@ -47,7 +45,6 @@ final class Limits {
     this.tokens = tokens;
     this.schema = schema;
     this.names = names;
-    dialect = names.dialect();
     this.source = source;
   }
 
@@ -98,21 +95,20 @@ final class Limits {
     end = tokens.is(end, "CONFLICT") ? end - 1 : end;
     if (select >= end
         || tokens.find(select, end, depth, "TIES") < end
-        || (names.has(Ability.OPEN_ORDERS) && !scansOnlyTables(select, end))) {
+        || (!scansOnlyTables(select, end))) {
       open = true;
       return;
     }
     boolean whole = start == 0 && tokens.is(0, "SELECT", "WITH");
     if (select == start
         && Orders.parsed(tokens.text(start, end)) instanceof PlainSelect plain
-        && Orders.coversKey(plain, dialect, schema, source)) {
+        && Orders.coversKey(plain, schema, source)) {
       outerTotal |= whole;
       return;
     }
     int order = tokens.find(select, end, depth, "ORDER");
     int at = tokens.find(select, end, depth, "LIMIT", "OFFSET", "FETCH", "FOR");
-    List<String> keys =
-        keyOfOnlyTable(tokens, select, Math.min(order, at), schema, dialect, source);
+    List<String> keys = keyOfOnlyTable(tokens, select, Math.min(order, at), schema, source);
     boolean total = !keys.isEmpty();
     if (!total && (order < at || readsOnlyTables(select, Math.min(order, at)))) {
       List<Boolean> sortable = whole ? sortableColumns() : listedColumns(select, end);
@@ -137,10 +133,10 @@ final class Limits {
    * @param end behind its WHERE clause
    */
   static List<String> keyOfOnlyTable(
-      Tokens tokens, int select, int end, String schema, Dialect dialect, KnownTables tables) {
+      Tokens tokens, int select, int end, String schema, KnownTables tables) {
     int depth = tokens.get(select).depth();
     int from = tokens.find(select, end, depth, "FROM");
-    Inserts.Target target = Inserts.target(tokens.list(), from + 1, dialect, schema, tables);
+    Inserts.Target target = Inserts.target(tokens.list(), from + 1, schema, tables);
     TableInfo table = target.tableOrNull();
     boolean plain =
         from < end
@@ -164,7 +160,7 @@ final class Limits {
     int depth = tokens.get(select).depth();
     int from = tokens.find(select, end, depth, "FROM");
     return from < end
-        && Inserts.target(tokens.list(), from + 1, dialect, schema, source).tableOrNull() != null
+        && Inserts.target(tokens.list(), from + 1, schema, source).tableOrNull() != null
         && tokens.find(select, end, depth, COMBINATIONS) == end;
   }
 
@@ -179,7 +175,7 @@ final class Limits {
     int where =
         tokens.find(from, end, depth, "WHERE", "GROUP", "ORDER", "LIMIT", "OFFSET", "FETCH", "FOR");
     for (int at = from; at < where; at = tokens.find(at + 1, where, depth, "JOIN", ",")) {
-      if (Inserts.target(tokens.list(), at + 1, dialect, schema, source).tableOrNull() == null
+      if (Inserts.target(tokens.list(), at + 1, schema, source).tableOrNull() == null
           || isCommonTable(at + 1)) {
         return false;
       }

@@ -2,7 +2,6 @@ package dev.lockstep.sql.server.determinism;
 
 import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.Dialect;
-import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.LockTargets;
 import dev.lockstep.sql.server.engine.RowLock;
 import dev.lockstep.sql.server.engine.TableInfo;
@@ -24,8 +23,6 @@ final class LockFinder {
     "JOIN", "INNER", "LEFT", "RIGHT", "FULL", "CROSS", "NATURAL", "ON", "USING", ","
   };
   private static final String[] CLAUSES = {"WHERE", "ORDER", "LIMIT", "OFFSET", "FETCH", "FOR"};
-
-  private final Dialect dialect;
   private final DatabaseSchema schema;
   private final KnownTables tables;
   private final LockTargets targets;
@@ -34,8 +31,7 @@ final class LockFinder {
   /** A table in a FROM clause, and the name by which columns refer to it. */
   private record Item(TableInfo table, int first, int last) {}
 
-  LockFinder(Dialect dialect, DatabaseSchema schema, List<TableInfo> all, KnownTables tables) {
-    this.dialect = dialect;
+  LockFinder(DatabaseSchema schema, List<TableInfo> all, KnownTables tables) {
     this.schema = schema;
     this.tables = tables;
     targets = new LockTargets(schema, all);
@@ -100,7 +96,7 @@ final class LockFinder {
   private void addNamed(
       List<Token> tokens, RowLock.Mode mode, Set<RowLock> locks, Set<String> seen) {
     for (Token token : tokens) {
-      String name = token.isName() ? Rewriter.stored(token, dialect) : "";
+      String name = token.isName() ? Rewriter.stored(token) : "";
       if (seen.add(name)) {
         byName
             .getOrDefault(name, List.of())
@@ -135,7 +131,7 @@ final class LockFinder {
       return ofQuery(tokens, clauses.get(0), items, whole);
     }
     whole.addAll(wholeTables(tokens));
-    if (write != null && dialect == Dialect.POSTGRESQL) {
+    if (write != null) {
       return ofWrite(write, whole);
     }
     return new Locking(whole, Set.of(), List.of(), List.of(), null, !whole.isEmpty());
@@ -157,7 +153,7 @@ final class LockFinder {
     List<Item> items = new ArrayList<>();
     for (int at = from; at < end; at = tokens.find(at + 1, end, 0, ",", "JOIN")) {
       int name = tokens.is(at + 1, "ONLY") ? at + 2 : at + 1;
-      Inserts.Target target = Inserts.target(tokens.list(), name, dialect, inSchema, tables);
+      Inserts.Target target = Inserts.target(tokens.list(), name, inSchema, tables);
       int alias = tokens.is(target.next(), "AS") ? target.next() + 1 : target.next();
       boolean hasAlias = alias < end && tokens.isName(alias) && !tokens.is(alias, JOINS);
       int next = hasAlias ? alias + 1 : target.next();
@@ -174,17 +170,17 @@ final class LockFinder {
     boolean recorded =
         !whole.isEmpty()
             || IntStream.range(0, tokens.size()).anyMatch(at -> Limits.isLimit(tokens, at));
-    // H2 accepts OF, but locks the rows of all tables.
-    int of = dialect == Dialect.H2 ? tokens.size() : tokens.find(clause, tokens.size(), 0, "OF");
+
+    int of = tokens.find(clause, tokens.size(), 0, "OF");
     List<String> only =
         IntStream.range(of, tokens.size())
             .filter(tokens::isName)
-            .mapToObj(at -> Rewriter.stored(tokens.get(at), dialect))
+            .mapToObj(at -> Rewriter.stored(tokens.get(at)))
             .toList();
     List<RowLock> keyed = new ArrayList<>();
     List<String> columns = new ArrayList<>();
     for (Item item : items) {
-      if (only.isEmpty() || only.contains(Rewriter.stored(tokens.get(item.last), dialect))) {
+      if (only.isEmpty() || only.contains(Rewriter.stored(tokens.get(item.last)))) {
         RowLock lock =
             targets.whole(item.table.qualified(), Objects.requireNonNull(modeAt(tokens, clause)));
         List<String> key = targets.key(item.table.qualified());
@@ -193,10 +189,7 @@ final class LockFinder {
           whole.add(lock);
         } else {
           keyed.add(lock);
-          columns.add(
-              dialect == Dialect.H2
-                  ? EngineControl.H2_ROW_KEY + "(" + LockTargets.list(prefix, key) + ")"
-                  : LockTargets.text(prefix, key));
+          columns.add(LockTargets.text(prefix, key));
         }
       }
     }
@@ -206,7 +199,6 @@ final class LockFinder {
     return new Locking(whole, Set.of(), keyed, columns, query, recorded);
   }
 
-  /** H2 needs none of this, because its undo log names the rows. */
   private Locking ofWrite(SingleWrite write, Set<RowLock> whole) {
     boolean recorded = !whole.isEmpty();
     String table = write.table.qualified();

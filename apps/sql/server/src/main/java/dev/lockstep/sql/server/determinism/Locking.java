@@ -7,9 +7,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the locks of a statement are found under version 3 of the SQL rules. The statement returns
- * the keys of the rows that it locks in hidden columns, behind its own. Where that is not possible,
- * it counts as locking whole tables.
+ * How the locks of a statement are found . The statement returns the keys of the rows that it locks
+ * in hidden columns, behind its own. Where that is not possible, it counts as locking whole tables.
  *
  * @param tables the locks that it takes whatever rows it meets
  * @param unkeyed the same for the rows that it writes, unless those are recorded

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.determinism;
 
+import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.TableInfo;
 import java.util.ArrayList;
@@ -64,11 +65,6 @@ final class Numbering implements KnownTables {
     return new TableInfo(table.schema(), name, columns, table.primaryKey());
   }
 
-  @Override
-  public int resultColumns(String schema, String sql) throws RefusedSql {
-    return source.resultColumns(schema, sql);
-  }
-
   /** The sequence whose next value a column takes by default; null if it has none. */
   @Nullable String sequenceOf(String table, String column) {
     DatabaseSchema.Expression draws = drawing.get(List.of(table, column));
@@ -96,13 +92,11 @@ final class Numbering implements KnownTables {
   @Nullable Plan numbered(Tokens tokens, Scan scan, String schema, Plan plain) {
     try {
       Inserts.Completion completion =
-          tokens.is(0, "INSERT")
-              ? Inserts.complete(tokens.list(), names.dialect(), schema, this)
-              : null;
+          tokens.is(0, "INSERT") ? Inserts.complete(tokens.list(), schema, this) : null;
       if (completion != null && completion.overridesGivenValue()) {
         return null;
       }
-      Changes.check(tokens.list(), completion, names.dialect(), schema, this);
+      Changes.check(tokens.list(), completion, schema, this);
       Rewriter rewriter = rewrite(tokens, scan, completion);
       List<String> ids = new ArrayList<>();
       for (String id : rewriter.ids()) {
@@ -139,7 +133,7 @@ final class Numbering implements KnownTables {
 
   /**
    * Whether the engine would draw the same values in the same order. It skips branches that are not
-   * taken, goes by the table's order of columns, and on H2 draws once for each row.
+   * taken, and goes by the table's order of columns.
    */
   static boolean drawsLikeTheEngine(Tokens tokens, Scan scan, Plan numbered) {
     int values = tokens.find(0, tokens.size(), 0, "VALUES");
@@ -206,5 +200,10 @@ final class Numbering implements KnownTables {
       copied = tokens.get(draw.last()).end();
     }
     into.append(expression.substring(copied));
+  }
+
+  @Override
+  public @Nullable List<SqlColumn> columnsOrNull(String schema, String sql) {
+    return source.columnsOrNull(schema, sql);
   }
 }

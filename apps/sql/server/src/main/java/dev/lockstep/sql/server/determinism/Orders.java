@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server.determinism;
 
-import dev.lockstep.sql.server.determinism.StatementPolicy.Kind;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.TableInfo;
 import java.util.ArrayList;
@@ -28,48 +27,6 @@ public final class Orders {
   private static final int PARSED_DEPTH_MAX = 8;
 
   private Orders() {}
-
-  /**
-   * What was found.
-   *
-   * @param sql the statement, with more order if it needed it
-   */
-  public record Result(String sql, Plan.Order order) {}
-
-  public static Result check(
-      String sql, List<Token> tokens, Kind kind, Dialect dialect, String schema, KnownTables tables)
-      throws RefusedSql {
-    boolean isQuery = tokens.get(0).is("SELECT") || tokens.get(0).is("WITH") && kind == Kind.READ;
-    int limit = -1;
-    for (int i = 0; i < tokens.size(); i++) {
-      if (!isLimit(tokens, i)) {
-        continue;
-      }
-      if (tokens.get(i).depth() > 0 || !isQuery) {
-        if (isOrderedByKey(sql, tokens, i, dialect, schema, tables)) {
-          continue;
-        }
-        throw new RefusedSql(
-            "0A000",
-            tokens.get(i).upper()
-                + " within another statement takes other rows on each replica, unless it is a query"
-                + " of one table ordered by its primary key; order it so, or read the rows first");
-      }
-      limit = limit < 0 ? i : limit;
-    }
-    if (!isQuery) {
-      return new Result(sql, Plan.Order.NONE);
-    }
-    List<String> keys = keys(tokens);
-    if (limit < 0) {
-      return new Result(sql, new Plan.Order(false, keys));
-    }
-    PlainSelect select = parsed(sql) instanceof PlainSelect plain ? plain : null;
-    if (select != null && coversKey(select, dialect, schema, tables)) {
-      return new Result(sql, new Plan.Order(true, keys));
-    }
-    return new Result(completed(sql, tokens, schema, tables), new Plan.Order(true, keys));
-  }
 
   private static boolean isLimit(List<Token> tokens, int at) {
     Token token = tokens.get(at);
@@ -108,26 +65,8 @@ public final class Orders {
     }
   }
 
-  /** Whether a limit belongs to a query of one table, in parentheses, ordered by its key. */
-  private static boolean isOrderedByKey(
-      String sql, List<Token> tokens, int limit, Dialect dialect, String schema, KnownTables tables)
-      throws RefusedSql {
-    int depth = tokens.get(limit).depth();
-    if (depth == 0) {
-      return false;
-    }
-    int open = limit;
-    while (!(tokens.get(open).isSymbol("(") && tokens.get(open).depth() == depth - 1)) {
-      open--;
-    }
-    int close = Rewriter.closing(tokens, open);
-    String inner = sql.substring(tokens.get(open).end(), tokens.get(close).begin());
-    return parsed(inner) instanceof PlainSelect select
-        && coversKey(select, dialect, schema, tables);
-  }
-
   /** Whether the query reads one table and is ordered by all columns of its primary key. */
-  static boolean coversKey(PlainSelect select, Dialect dialect, String schema, KnownTables tables) {
+  static boolean coversKey(PlainSelect select, String schema, KnownTables tables) {
     if (!(select.getFromItem() instanceof Table from)
         || select.getJoins() != null && !select.getJoins().isEmpty()
         || select.getGroupBy() != null
@@ -138,9 +77,9 @@ public final class Orders {
     TableInfo table =
         tables.findOrNull(
             from.getSchemaName() == null
-                ? schema.isEmpty() ? dialect.defaultSchema() : schema
-                : stored(from.getSchemaName(), dialect),
-            stored(from.getName(), dialect));
+                ? schema.isEmpty() ? Dialect.DEFAULT_SCHEMA : schema
+                : stored(from.getSchemaName()),
+            stored(from.getName()));
     if (table == null || table.primaryKey().isEmpty()) {
       return false;
     }
@@ -148,49 +87,17 @@ public final class Orders {
     for (OrderByElement element : select.getOrderByElements()) {
       Expression expression = element.getExpression();
       if (expression instanceof Column column) {
-        by.add(stored(column.getColumnName(), dialect));
+        by.add(stored(column.getColumnName()));
       }
     }
     return by.containsAll(table.primaryKey());
   }
 
   /** A name of the parser's as the database stores it. */
-  static String stored(String name, Dialect dialect) {
+  static String stored(String name) {
     return name.startsWith("\"")
         ? name.substring(1, name.length() - 1).replace("\"\"", "\"")
-        : dialect.folded(name);
-  }
-
-  /** Orders by all columns behind what it is ordered by: rows that stay are equal. */
-  private static String completed(String sql, List<Token> tokens, String schema, KnownTables tables)
-      throws RefusedSql {
-    int columns = tables.resultColumns(schema, sql);
-    StringBuilder all = new StringBuilder();
-    for (int i = 1; i <= columns; i++) {
-      all.append(i == 1 ? "" : ", ").append(i);
-    }
-    int order = -1;
-    int end = tokens.size();
-    for (int i = 0; i < tokens.size(); i++) {
-      Token token = tokens.get(i);
-      if (token.depth() > 0) {
-        continue;
-      }
-      if (token.is("ORDER")) {
-        order = i;
-      } else if (end == tokens.size()
-          && i > 0
-          && (isLimit(tokens, i) && !token.is("DISTINCT") && !token.is("TOP")
-              || token.is("FOR") && i > 0)) {
-        end = i;
-      }
-    }
-    int at = end == tokens.size() ? tokens.get(end - 1).end() : tokens.get(end).begin();
-    return sql.substring(0, at)
-        + (order >= 0 && order < end ? ", " : " ORDER BY ")
-        + all
-        + " "
-        + sql.substring(at);
+        : Dialect.folded(name);
   }
 
   /** What the whole query is ordered by, as far as they are names or numbers. */

@@ -4,15 +4,8 @@ import dev.lockstep.sql.message.Ordering;
 import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.message.SqlParameter;
 import java.sql.Types;
-import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
-import java.util.UUID;
 
 /**
  * A statement as the engine gets it. The same on all replicas.
@@ -41,13 +34,6 @@ public record Plan(
   sealed interface Source {
     /** From the application. */
     record Given(int index) implements Source {}
-
-    /**
-     * From the transaction.
-     *
-     * @param digits of the fraction of a second
-     */
-    record Drawn(FunctionPolicy.Action action, int digits) implements Source {}
 
     /** From what was reserved. */
     record Reserved(int index) implements Source {}
@@ -84,25 +70,12 @@ public record Plan(
     return given;
   }
 
-  /** Of what belongs to the parameters, what belongs to those that the application gives. */
-  public <T> List<T> givenOf(List<T> all) {
-    List<T> given = new ArrayList<>();
-    for (int i = 0; i < Math.min(all.size(), sources.size()); i++) {
-      if (sources.get(i) instanceof Source.Given) {
-        given.add(all.get(i));
-      }
-    }
-    return given;
-  }
-
   /**
    * The values of all parameters.
    *
-   * @param step of the transaction that it is
    * @throws RefusedSql if there are too few or too many of them
    */
-  public List<SqlParameter> bind(
-      List<SqlParameter> parameters, List<Long> reserved, Circumstances circumstances, int step)
+  public List<SqlParameter> bind(List<SqlParameter> parameters, List<Long> reserved)
       throws RefusedSql {
     if (parameters.size() != given()) {
       throw new RefusedSql(
@@ -116,71 +89,16 @@ public record Plan(
     if (reserved.size() < ids.size()) {
       throw new RefusedSql("0A000", "values must be reserved for the statement first");
     }
-    Random random = new Random(circumstances.seed ^ (step + 1) * 0x9E3779B97F4A7C15L);
+
     List<SqlParameter> values = new ArrayList<>(sources.size());
     for (Source source : sources) {
       if (source instanceof Source.Given given) {
         values.add(parameters.get(given.index));
       } else if (source instanceof Source.Reserved id) {
         values.add(new SqlParameter(reserved.get(id.index), Types.BIGINT));
-      } else {
-        values.add(drawn((Source.Drawn) source, circumstances.timestampMicros, random));
       }
     }
     return values;
-  }
-
-  /**
-   * The SQL of a definition with its values written into it, since engines take no parameters
-   * there.
-   *
-   * @throws RefusedSql if the application would have to give some
-   */
-  public String definition(Circumstances circumstances) throws RefusedSql {
-    if (sources.isEmpty()) {
-      return sql;
-    }
-    List<SqlParameter> values = bind(List.of(), List.of(), circumstances, 0);
-    StringBuilder text = new StringBuilder();
-    int copied = 0;
-    int next = 0;
-    for (Token token : Lexer.tokens(sql)) {
-      if (token.kind() == Token.Kind.PARAMETER) {
-        // A date, a time, a number or a UUID: nothing that has quotes.
-        text.append(sql, copied, token.begin());
-        text.append('\'').append(values.get(next++).valueOrNull()).append('\'');
-        copied = token.end();
-      }
-    }
-    return text.append(sql, copied, sql.length()).toString();
-  }
-
-  private static SqlParameter drawn(Source.Drawn source, long micros, Random random) {
-    long unit = 1;
-    for (int i = source.digits; i < 6; i++) {
-      unit *= 10;
-    }
-    OffsetDateTime now =
-        Instant.EPOCH
-            .plus(Math.floorDiv(micros, unit) * unit, ChronoUnit.MICROS)
-            .atOffset(ZoneOffset.UTC);
-    LocalDateTime local = now.toLocalDateTime();
-    return switch (source.action) {
-      case TIMESTAMP_ZONED -> SqlParameter.of(now);
-      case TIMESTAMP -> SqlParameter.of(local);
-      case DATE -> SqlParameter.of(local.toLocalDate());
-      case TIME_ZONED -> SqlParameter.of(now.toOffsetTime());
-      case TIME -> SqlParameter.of(local.toLocalTime());
-      case RANDOM -> SqlParameter.of(random.nextDouble());
-      case UUID -> SqlParameter.of(randomUuid(random));
-      default -> throw new IllegalStateException("nothing is drawn for " + source.action);
-    };
-  }
-
-  private static UUID randomUuid(Random random) {
-    long high = random.nextLong() & ~0xF000L | 0x4000L;
-    long low = random.nextLong() & 0x3FFFFFFFFFFFFFFFL | 0x8000000000000000L;
-    return new UUID(high, low);
   }
 
   /** The order in terms of the columns that came of it. */

@@ -21,7 +21,7 @@ final class RandomQueries {
     }
     int end = tokens.find(0, tokens.size(), 0, "ORDER", "LIMIT", "OFFSET", "FETCH", "FOR");
     int limit = tokens.find(0, tokens.size(), 0, "LIMIT", "OFFSET", "FETCH");
-    List<String> key = Limits.keyOfOnlyTable(tokens, 0, end, schema, names.dialect(), source);
+    List<String> key = Limits.keyOfOnlyTable(tokens, 0, end, schema, source);
     List<Tokens.Edit> edits = new ArrayList<>();
     for (int at : new Scan(tokens, names, schema).randomCalls) {
       if (!key.isEmpty() && at < limit) {

@@ -42,22 +42,6 @@ public final class Rewriter {
     sources.add(new Plan.Source.Given(given++));
   }
 
-  /** Puts a value of the transaction here. */
-  public void draw(Action action, int digits) {
-    out.append(
-        switch (action) {
-          case TIMESTAMP_ZONED -> "CAST(? AS TIMESTAMP WITH TIME ZONE)";
-          case TIMESTAMP -> "CAST(? AS TIMESTAMP)";
-          case DATE -> "CAST(? AS DATE)";
-          case TIME_ZONED -> "CAST(? AS TIME WITH TIME ZONE)";
-          case TIME -> "CAST(? AS TIME)";
-          case RANDOM -> "CAST(? AS DOUBLE PRECISION)";
-          case UUID -> "CAST(? AS UUID)";
-          default -> throw new IllegalStateException("nothing is drawn for " + action);
-        });
-    sources.add(new Plan.Source.Drawn(action, digits));
-  }
-
   /** Puts a reserved value here. */
   public void reserve(String source) {
     out.append("CAST(? AS BIGINT)");
@@ -86,14 +70,13 @@ public final class Rewriter {
    * @return null if not
    * @throws RefusedSql if it has arguments that are not understood
    */
-  public static Found findOrNull(List<Token> tokens, int at, Dialect dialect, String schema)
-      throws RefusedSql {
+  public static Found findOrNull(List<Token> tokens, int at, String schema) throws RefusedSql {
     Token token = tokens.get(at);
     if (!token.isName()) {
       return null;
     }
     if (token.is("NEXT") && at + 2 < tokens.size() && tokens.get(at + 1).is("VALUE")) {
-      return nextValueFor(tokens, at, dialect, schema);
+      return nextValueFor(tokens, at, schema);
     }
     // GENERATED ... AS IDENTITY (START WITH ...) calls nothing.
     boolean isOption = token.is("IDENTITY") && at > 0 && tokens.get(at - 1).is("AS");
@@ -107,8 +90,8 @@ public final class Rewriter {
       int first = isQualified && at > 1 ? at - 2 : at;
       boolean stays =
           isCalled
-              ? first == 0 || tokens.get(first - 1).isSymbol(".") || !Bounds.isTable(tokens, first)
-              : dialect == Dialect.POSTGRESQL && isSystemColumn(policy);
+              ? first == 0 || tokens.get(first - 1).isSymbol(".") || !Grammar.isTable(tokens, first)
+              : isSystemColumn(policy);
       policy = stays ? policy : null;
     }
     if (policy == null || isQualified && !isCalled && !isSystemColumn(policy)) {
@@ -151,7 +134,7 @@ public final class Rewriter {
           throw new RefusedSql("0A000", "the sequence of NEXTVAL must be given by its name");
         }
         String text = name.text().substring(1, name.text().length() - 1);
-        return new Found(policy, at, close, 6, sequence(Lexer.tokens(text), dialect, schema));
+        return new Found(policy, at, close, 6, sequence(Lexer.tokens(text), schema));
       }
       default -> {
         return new Found(policy, at, close, 6, null);
@@ -164,8 +147,7 @@ public final class Rewriter {
     return policy.action() == Action.REFUSE;
   }
 
-  private static Found nextValueFor(List<Token> tokens, int at, Dialect dialect, String schema)
-      throws RefusedSql {
+  private static Found nextValueFor(List<Token> tokens, int at, String schema) throws RefusedSql {
     if (!tokens.get(at + 2).is("FOR") || at + 3 >= tokens.size()) {
       return null;
     }
@@ -173,16 +155,16 @@ public final class Rewriter {
     while (last + 2 < tokens.size() && tokens.get(last + 1).isSymbol(".")) {
       last += 2;
     }
-    String name = sequence(tokens.subList(at + 3, last + 1), dialect, schema);
+    String name = sequence(tokens.subList(at + 3, last + 1), schema);
     return new Found(new FunctionPolicy(Action.NEXT_VALUE, ""), at, last, 6, name);
   }
 
   /** A sequence's name as it is stored, with its schema. */
-  static String sequence(List<Token> name, Dialect dialect, String schema) throws RefusedSql {
+  static String sequence(List<Token> name, String schema) throws RefusedSql {
     List<String> parts = new ArrayList<>();
     for (Token token : name) {
       if (token.isName()) {
-        parts.add(stored(token, dialect));
+        parts.add(stored(token));
       } else if (!token.isSymbol(".")) {
         throw new RefusedSql("42601", "a sequence has no good name");
       }
@@ -191,12 +173,12 @@ public final class Rewriter {
       throw new RefusedSql("42601", "a sequence is named by its name, or its schema and its name");
     }
     return IdSource.sequence(
-        parts.size() == 2 ? parts.get(0) : schema.isEmpty() ? dialect.defaultSchema() : schema,
+        parts.size() == 2 ? parts.get(0) : schema.isEmpty() ? Dialect.DEFAULT_SCHEMA : schema,
         parts.get(parts.size() - 1));
   }
 
-  static String stored(Token name, Dialect dialect) {
-    return name.kind() == Token.Kind.QUOTED_NAME ? name.unquoted() : dialect.folded(name.text());
+  static String stored(Token name) {
+    return name.kind() == Token.Kind.QUOTED_NAME ? name.unquoted() : Dialect.folded(name.text());
   }
 
   /** The parenthesis that closes the one at this place. */

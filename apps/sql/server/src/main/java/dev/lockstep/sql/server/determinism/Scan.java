@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server.determinism;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.Dialect;
@@ -27,20 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class Scan {
   private static final Map<String, FunctionPolicy> CALLED = FunctionPolicy.called();
   private static final Map<String, FunctionPolicy> WORDS = FunctionPolicy.words();
-
-  /** What H2 evaluates from the session's time and seed. */
-  private static final Set<String> H2_OWN =
-      Set.of(
-          "CURRENT_TIMESTAMP",
-          "CURRENT_DATE",
-          "CURRENT_TIME",
-          "LOCALTIMESTAMP",
-          "LOCALTIME",
-          "NOW",
-          "CURDATE",
-          "CURTIME",
-          "RAND",
-          "RANDOM");
 
   /** Those that keep their name, and so their column label, in Lockstep's schema. */
   private static final Set<String> POSTGRES_OWN =
@@ -74,9 +59,6 @@ final class Scan {
   /** Where it calls a function of the application, or takes a value of one replica. */
   final List<Integer> unstable = new ArrayList<>();
 
-  /** Where it calls a function of H2 that follows the locale or the version. */
-  final List<Integer> localOnH2 = new ArrayList<>();
-
   /** Whether it casts stored texts to times; some texts are read from the clock. */
   boolean castsTextToTime;
 
@@ -89,14 +71,10 @@ final class Scan {
   /** Why it cannot be executed. */
   @Nullable String refusal;
 
-  /** An aggregate that lists values in no given order. */
-  @Nullable String unordered;
-
   private final List<Tokens.Edit> edits = new ArrayList<>();
   private final Tokens tokens;
   private final Names names;
   private final String schema;
-  private final boolean postgres;
   private boolean inexact;
   private boolean combinesRows;
 
@@ -104,16 +82,11 @@ final class Scan {
     this.tokens = tokens;
     this.names = names;
     this.schema = schema;
-    postgres = names.dialect() == Dialect.POSTGRESQL;
     for (int i = 0; i < tokens.size(); i++) {
       if (tokens.isName(i)) {
         name(i);
-      } else if (postgres && tokens.is(i, Token.Kind.STRING)) {
+      } else if (tokens.is(i, Token.Kind.STRING)) {
         text(i);
-      } else if (!postgres && tokens.is(i, "@")) {
-        refuse(
-            "a variable",
-            "it would live in a connection that others use next; pass the value as a parameter");
       }
     }
     if (inexact && combinesRows) {
@@ -164,7 +137,7 @@ final class Scan {
   }
 
   private String stored(int at) {
-    return Rewriter.stored(tokens.get(at), names.dialect());
+    return Rewriter.stored(tokens.get(at));
   }
 
   private void name(int at) {
@@ -183,7 +156,7 @@ final class Scan {
 
   /** Whether the name before a parenthesis is followed by its columns or parameters. */
   private boolean isDeclared(int first) {
-    return (first > 0 && !tokens.is(first - 1, ".") && Bounds.isTable(tokens.list(), first))
+    return (first > 0 && !tokens.is(first - 1, ".") && Grammar.isTable(tokens.list(), first))
         || tokens.is(first - 1, "ONLY")
         || (tokens.is(first - 1, "FUNCTION", "AGGREGATE") && !tokens.is(first - 2, "EXECUTE"))
         || (tokens.is(first, "IDENTITY") && tokens.is(first - 1, "AS"));
@@ -198,10 +171,10 @@ final class Scan {
     if (tokens.is(at, "OVER")) {
       traits.add(Trait.ORDERED);
     }
-    if (names.has(Ability.COMMITTEE) && tokens.is(at, "SKIP") && tokens.is(at + 1, "LOCKED")) {
+    if (tokens.is(at, "SKIP") && tokens.is(at + 1, "LOCKED")) {
       traits.addAll(List.of(Trait.SKIPS, Trait.SESSION));
     }
-    castsTextToTime |= postgres && TimeTexts.isCastOfValue(tokens, at) && mayBeText(at - 2);
+    castsTextToTime |= TimeTexts.isCastOfValue(tokens, at) && mayBeText(at - 2);
     if (names.isView(name) || (qualified && !column && names.isRoutine(name))) {
       routines.add(name);
     }
@@ -211,8 +184,7 @@ final class Scan {
     if (names.showsSequences(name) && tokens.is(at - 1, "FROM", "JOIN", ".", ",") && !column) {
       traits.add(Trait.READS_SEQUENCE);
     }
-    if (postgres
-        && qualified
+    if (qualified
         && tokens.is(at - 2, ")")
         && !column
         && names.function(name) == EngineControl.FunctionKind.VOLATILE) {
@@ -224,7 +196,7 @@ final class Scan {
       return;
     }
     if (policy.action() == FunctionPolicy.Action.REFUSE) {
-      boolean pseudo = !column && postgres != tokens.is(at, "_ROWID_", "ROWNUM");
+      boolean pseudo = !column && !tokens.is(at, "_ROWID_", "ROWNUM");
       if (pseudo && names.checksPseudoColumns()) {
         refuse(tokens.get(at).text(), policy.advice());
       } else if (pseudo) {
@@ -254,26 +226,23 @@ final class Scan {
     }
     combinesRows |= tokens.is(at, "DISTINCT", "UNION", "INTERSECT", "EXCEPT");
     FunctionPolicy policy = CALLED.get(upper);
-    if (names.has(Ability.COMMITTEE) && needsSession(first, at, qualifier)) {
+    if (needsSession(first, at, qualifier)) {
       traits.add(Trait.SESSION);
       changingValues.add(at);
       unstable.add(at);
-    } else if (qualifier.equals(EngineControl.OWN_SCHEMA)
-        || (qualifier + "." + name).equals(EngineControl.H2_UUID)) {
+    } else if (qualifier.equals(EngineControl.OWN_SCHEMA)) {
       changing(at, upper.contains("RANDOM") || upper.contains("UUID") ? Trait.CHANCE : Trait.TIME);
     } else if (!qualifier.isEmpty() && !qualifier.equals("pg_catalog")) {
-      if (postgres && upper.equals("UUID_GENERATE_V4") && !routine) {
+      if (upper.equals("UUID_GENERATE_V4") && !routine) {
         replace(
             first, at, FunctionPolicy.Action.UUID, ""); // as dumps name the extension's function
       }
-    } else if (names.has(Ability.SESSION_SCOPES)
-        && upper.equals("CURRENT_SETTING")
-        && namesOwnSetting(at + 2)) {
+    } else if (upper.equals("CURRENT_SETTING") && namesOwnSetting(at + 2)) {
       edits.add(tokens.replace(first, at, EngineControl.OWN_SCHEMA + ".current_setting"));
       changingValues.add(at);
     } else if (upper.equals("NEXTVAL")) {
       nextval(first, at);
-    } else if (postgres && upper.equals("SETVAL")) {
+    } else if (upper.equals("SETVAL")) {
       changing(at, Trait.SETS_SEQUENCE);
     } else if (policy != null
         && isReplaced(policy.action(), at)
@@ -314,7 +283,7 @@ final class Scan {
   private boolean isReplaced(FunctionPolicy.Action action, int at) {
     return switch (action) {
       case TIMESTAMP_ZONED, TIMESTAMP, DATE, TIME_ZONED, TIME -> true;
-      case RANDOM, UUID -> !postgres || tokens.is(at + 2, ")");
+      case RANDOM, UUID -> tokens.is(at + 2, ")");
       default -> false;
     };
   }
@@ -331,22 +300,18 @@ final class Scan {
           case TIME_ZONED -> "CURRENT_TIME";
           case TIME -> "LOCALTIME";
           case RANDOM -> "RANDOM";
-          default -> postgres ? "GEN_RANDOM_UUID" : EngineControl.H2_UUID;
+          default -> "GEN_RANDOM_UUID";
         };
-    if (postgres) {
-      String own = (POSTGRES_OWN.contains(name) ? name : standard).toLowerCase(Locale.ROOT);
-      edits.add(
-          tokens.replace(
-              first, at, EngineControl.OWN_SCHEMA + "." + Dialect.quoted(own) + arguments));
-    } else if (!H2_OWN.contains(name)) {
-      edits.add(tokens.replace(first, at, standard));
-    }
+    String own = (POSTGRES_OWN.contains(name) ? name : standard).toLowerCase(Locale.ROOT);
+    edits.add(
+        tokens.replace(
+            first, at, EngineControl.OWN_SCHEMA + "." + Dialect.quoted(own) + arguments));
   }
 
   private void builtIn(int at, String upper, @Nullable FunctionPolicy policy) {
     EngineControl.FunctionKind kind = names.function(stored(at));
     String name = tokens.get(at).text();
-    if (names.has(Ability.CHECKED_LOCKS) && ADVISORY.matcher(upper).matches()) {
+    if (ADVISORY.matcher(upper).matches()) {
       refuse(
           "this use of " + name,
           "advisory locks are exclusive, and each call is a statement of its own with one integer, such as SELECT pg_advisory_lock(?)");
@@ -367,24 +332,22 @@ final class Scan {
               "it has side effects, or gives each replica another value; compute the value in the application");
       case LOCAL -> local(at);
       case ROWS -> traits.add(Trait.ROWS);
-      case AGGREGATE -> aggregate(at, upper, policy);
+      case AGGREGATE -> aggregate(at, upper);
       default -> {}
     }
   }
 
-  /**
-   * H2's depend only on the locale. PostgreSQL's age depends on the clock if it has one argument.
-   */
+  /** PostgreSQL's age depends on the clock if it has one argument. */
   private void local(int at) {
     int close = tokens.closing(at + 1);
     if (!tokens.is(at, "AGE")
         || tokens.find(at + 2, close, tokens.get(at).depth() + 1, ",") == close) {
       traits.add(Trait.LOCAL);
-      (postgres ? unstable : localOnH2).add(at);
+      unstable.add(at);
     }
   }
 
-  private void aggregate(int at, String upper, @Nullable FunctionPolicy policy) {
+  private void aggregate(int at, String upper) {
     int close = tokens.closing(at + 1);
     if (ORDER_FREE_IF_EXACT.contains(upper)) {
       combinesRows = true;
@@ -393,10 +356,6 @@ final class Scan {
               .anyMatch(i -> tokens.is(i, "(", "::") || tokens.is(i, Token.Kind.PARAMETER));
     } else if (!ORDER_FREE.contains(upper)) {
       traits.add(Trait.ORDERED);
-    }
-    boolean lists = policy != null && policy.action() == FunctionPolicy.Action.NEEDS_ORDER;
-    if (lists && IntStream.range(at, close + 5).noneMatch(i -> tokens.is(i, "ORDER"))) {
-      unordered = tokens.get(at).text();
     }
   }
 
@@ -428,16 +387,14 @@ final class Scan {
     }
     changing(at, Trait.DRAWS);
     draws.add(new Draw(at, last, sequence(tokens.list().subList(at + 3, last + 1))));
-    if (postgres) {
-      edits.add(
-          tokens.replace(
-              at, last, "nextval('" + tokens.text(at + 3, last + 1).replace("'", "''") + "')"));
-    }
+    edits.add(
+        tokens.replace(
+            at, last, "nextval('" + tokens.text(at + 3, last + 1).replace("'", "''") + "')"));
   }
 
   private @Nullable String sequence(List<Token> name) {
     try {
-      IdSource source = IdSource.parseOrNull(Rewriter.sequence(name, names.dialect(), schema));
+      IdSource source = IdSource.parseOrNull(Rewriter.sequence(name, schema));
       return source == null ? null : DatabaseSchema.name(source.schema(), source.name());
     } catch (RefusedSql e) {
       return null;

@@ -19,24 +19,21 @@ import org.jspecify.annotations.Nullable;
 final class SingleWrite {
   final TableInfo table;
   private final Tokens tokens;
-  private final Dialect dialect;
   private final DatabaseSchema schema;
 
   /** The token behind the table's name. */
   private final int next;
 
-  private SingleWrite(
-      Tokens tokens, TableInfo table, int next, Dialect dialect, DatabaseSchema schema) {
+  private SingleWrite(Tokens tokens, TableInfo table, int next, DatabaseSchema schema) {
     this.tokens = tokens;
     this.table = table;
     this.next = next;
-    this.dialect = dialect;
     this.schema = schema;
   }
 
   /** Where the name of each table begins that a statement writes. */
-  static List<Integer> targets(Tokens tokens, Dialect dialect, String schema, KnownTables tables) {
-    Changes changes = new Changes(tokens.list(), dialect, schema, tables);
+  static List<Integer> targets(Tokens tokens, String schema, KnownTables tables) {
+    Changes changes = new Changes(tokens.list(), schema, tables);
     return IntStream.range(0, tokens.size())
         .map(changes::targetAt)
         .filter(at -> at >= 0)
@@ -46,15 +43,14 @@ final class SingleWrite {
 
   /** Null if the statement has another form. */
   static @Nullable SingleWrite of(
-      Tokens tokens, String inSchema, Dialect dialect, DatabaseSchema schema, KnownTables tables) {
-    List<Integer> targets = targets(tokens, dialect, inSchema, tables);
+      Tokens tokens, String inSchema, DatabaseSchema schema, KnownTables tables) {
+    List<Integer> targets = targets(tokens, inSchema, tables);
     if (!tokens.is(0, "INSERT", "UPDATE", "DELETE") || targets.size() != 1 || targets.get(0) > 3) {
       return null;
     }
-    Inserts.Target target =
-        Inserts.target(tokens.list(), targets.get(0), dialect, inSchema, tables);
+    Inserts.Target target = Inserts.target(tokens.list(), targets.get(0), inSchema, tables);
     TableInfo table = target.tableOrNull();
-    return table == null ? null : new SingleWrite(tokens, table, target.next(), dialect, schema);
+    return table == null ? null : new SingleWrite(tokens, table, target.next(), schema);
   }
 
   boolean isInsert() {
@@ -106,8 +102,7 @@ final class SingleWrite {
     }
     int list = tokens.is(next, "AS") ? next + 2 : next;
     boolean named =
-        tokens.is(list, "(")
-            && Inserts.names(tokens.list(), list, dialect).contains(expression.column());
+        tokens.is(list, "(") && Inserts.names(tokens.list(), list).contains(expression.column());
     return tokens.has("DEFAULT", "OVERRIDING") || (isInsert() && !named);
   }
 
@@ -154,7 +149,7 @@ final class SingleWrite {
     int end = tokens.find(find("SET"), tokens.size(), 0, "WHERE", "RETURNING");
     for (int item = find("SET") + 1; item < end; item = tokens.find(item, end, 0, ",") + 1) {
       for (int i = item; i < tokens.find(item, end, 0, "="); i++) {
-        if (tokens.isName(i) && columns.contains(Rewriter.stored(tokens.get(i), dialect))) {
+        if (tokens.isName(i) && columns.contains(Rewriter.stored(tokens.get(i)))) {
           return true;
         }
       }
@@ -192,7 +187,7 @@ final class SingleWrite {
           && tokens.isName(equals - 1)
           && tokens.nameStart(equals - 1) == from
           && isValue(equals + 1, to)) {
-        given.add(Rewriter.stored(tokens.get(equals - 1), dialect));
+        given.add(Rewriter.stored(tokens.get(equals - 1)));
       }
     }
   }
@@ -215,7 +210,7 @@ final class SingleWrite {
     if (select >= end || has("ORDER", "FOR", "LIMIT", "OFFSET", "FETCH", "WITH")) {
       return tokens.sql();
     }
-    List<String> key = Limits.keyOfOnlyTable(tokens, select, end, inSchema, dialect, tables);
+    List<String> key = Limits.keyOfOnlyTable(tokens, select, end, inSchema, tables);
     return tokens.with(
         key.isEmpty()
             ? List.of()
@@ -234,10 +229,7 @@ final class SingleWrite {
     int end = find("RETURNING", "ORDER", "LIMIT", "FETCH");
     List<Tokens.Edit> edits = new ArrayList<>();
     for (int at : randomCalls.stream().filter(call -> call > next && call < end).toList()) {
-      String seed =
-          dialect == Dialect.H2
-              ? EngineControl.H2_SEED_ROW + "(" + at + ", " + key + ")"
-              : EngineControl.OWN_SCHEMA + ".seed_row(ROW(" + at + ", " + key + ")::text)";
+      String seed = EngineControl.OWN_SCHEMA + ".seed_row(ROW(" + at + ", " + key + ")::text)";
       edits.add(tokens.append(tokens.nameStart(at) - 1, " CASE WHEN " + seed + " THEN "));
       edits.add(tokens.append(tokens.closing(at + 1), " END "));
     }

@@ -1,12 +1,8 @@
 package dev.lockstep.sql.server.determinism;
 
-import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.server.engine.Dialect;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** Texts that PostgreSQL reads as a time of its own clock, if they are given a type of time. */
 @NullMarked
@@ -24,12 +20,6 @@ public final class TimeTexts {
 
   static boolean mayBeTime(String text) {
     return text.length() <= CHARACTERS_MAX && WORD.matcher(text).find();
-  }
-
-  /** Whether one of the values is such a text. */
-  public static boolean among(List<SqlParameter> parameters) {
-    return parameters.stream()
-        .anyMatch(each -> each.valueOrNull() instanceof String text && mayBeTime(text));
   }
 
   static boolean isType(Tokens tokens, int at) {
@@ -64,16 +54,5 @@ public final class TimeTexts {
   /** The condition that a column has such a text. */
   static String condition(String column) {
     return Dialect.quoted(column) + "::text ~* '^\\W*(now|today|tomorrow|yesterday)\\M'";
-  }
-
-  /** The statement with other words in those texts; null if it has none. */
-  static @Nullable String probe(Tokens tokens) {
-    List<Tokens.Edit> edits = new ArrayList<>();
-    for (int i = 0; i < tokens.size(); i++) {
-      if (tokens.is(i, Token.Kind.STRING) && mayBeTime(tokens.get(i).text())) {
-        edits.add(tokens.replace(i, i, WORD.matcher(tokens.get(i).text()).replaceAll("not$1")));
-      }
-    }
-    return edits.isEmpty() ? null : tokens.with(edits);
   }
 }

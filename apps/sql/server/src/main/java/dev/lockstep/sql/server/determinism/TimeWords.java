@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the words that PostgreSQL reads from its clock when a text becomes a time, in texts of any
- * length and with any quoting. For version 3 of the SQL rules; {@link TimeTexts} is for version 2.
+ * length and with any quoting.
  */
 @NullMarked
 final class TimeWords {

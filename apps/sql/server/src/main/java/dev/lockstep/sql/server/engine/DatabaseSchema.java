@@ -2,7 +2,6 @@ package dev.lockstep.sql.server.engine;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -58,25 +57,7 @@ public record DatabaseSchema(
       List<String> parentColumns,
       boolean cascades,
       boolean deferrable,
-      List<String> conversions) {
-    /** One whose values need no conversion. */
-    public Reference(
-        String child,
-        List<String> columns,
-        @Nullable String parent,
-        List<String> parentColumns,
-        boolean cascades,
-        boolean deferrable) {
-      this(
-          child,
-          columns,
-          parent,
-          parentColumns,
-          cascades,
-          deferrable,
-          Collections.nCopies(columns.size(), ""));
-    }
-  }
+      List<String> conversions) {}
 
   /** An empty one whose collections can be filled. */
   static DatabaseSchema empty() {

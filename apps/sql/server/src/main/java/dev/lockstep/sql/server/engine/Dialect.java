@@ -1,33 +1,19 @@
 package dev.lockstep.sql.server.engine;
 
 import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
 
-/** What SQL a database speaks. */
-public enum Dialect {
-  H2("H2", "PUBLIC"),
-  POSTGRESQL("PostgreSQL", "public");
-
-  private final String product;
-  private final String defaultSchema;
-
-  Dialect(String product, String defaultSchema) {
-    this.product = product;
-    this.defaultSchema = defaultSchema;
-  }
-
-  /** What people call the database. */
-  public String product() {
-    return product;
-  }
-
+/** How PostgreSQL writes names. */
+@NullMarked
+public final class Dialect {
   /** Where names are sought that have no schema. */
-  public String defaultSchema() {
-    return defaultSchema;
-  }
+  public static final String DEFAULT_SCHEMA = "public";
+
+  private Dialect() {}
 
   /** How a name is stored that is written without quotes. */
-  public String folded(String name) {
-    return this == H2 ? name.toUpperCase(Locale.ROOT) : name.toLowerCase(Locale.ROOT);
+  public static String folded(String name) {
+    return name.toLowerCase(Locale.ROOT);
   }
 
   /** A name as it is stored, to be put into a statement. */

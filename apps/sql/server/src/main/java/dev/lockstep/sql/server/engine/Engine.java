@@ -33,9 +33,6 @@ public interface Engine extends AutoCloseable {
     FATAL
   }
 
-  /** The dialect that it speaks. */
-  Dialect dialect();
-
   FailureKind kindOf(SQLException failure);
 
   /** Whether a statement needs more locks than the engine's settings allow. */
@@ -59,10 +56,10 @@ public interface Engine extends AutoCloseable {
     SHORT
   }
 
-  /** Executes a definition, alone. No transaction is open meanwhile. */
-  void define(String schema, String sql) throws SQLException;
-
-  /** Removes everything: tables, schemas, sequences. No transaction is open meanwhile. */
+  /**
+   * Removes everything of the application, and makes Lockstep's own objects anew. No transaction is
+   * open meanwhile.
+   */
   void clear() throws SQLException;
 
   /** The tables of the application with their columns, sorted by schema and name. */
@@ -70,22 +67,6 @@ public interface Engine extends AutoCloseable {
 
   /** The schemas that an application may use: none of the engine's own. */
   Set<String> schemas() throws SQLException;
-
-  /**
-   * A sequence, or the one behind an identity column; null if there is none.
-   *
-   * @param name of the sequence, or of the table
-   * @param columnOrNull the identity column; null for a sequence
-   */
-  Sequence sequenceOrNull(String schema, String name, String columnOrNull) throws SQLException;
-
-  /**
-   * Where a sequence stands, which only definitions change: replicas count by themselves.
-   *
-   * @param base the value that the engine would draw next
-   * @param increment from one value to the next
-   */
-  record Sequence(long base, long increment) {}
 
   /**
    * Adds rows to a table of which constraints may refer to tables that are loaded later. Between
@@ -105,10 +86,8 @@ public interface Engine extends AutoCloseable {
     void close();
   }
 
-  /** What version 2 of the SQL rules needs; null if the engine supports only version 1. */
-  default EngineControl controlOrNull() {
-    return null;
-  }
+  /** Its catalogue, sequences and schema changes. */
+  EngineControl control();
 
   /** What it says of itself; see {@link java.sql.DatabaseMetaData}. */
   Map<String, Object> properties() throws SQLException;

@@ -21,20 +21,6 @@ public interface EngineTransaction {
       throws SQLException;
 
   /**
-   * Executes a change once with each list of values, where that is quicker than one by one and
-   * comes to the same.
-   *
-   * @return how many rows each changed; null if nothing was done and they are to be executed one by
-   *     one, which also tells which of them fails
-   * @throws SQLException only for what is no fault of the statements: conflicts, locks, memory, the
-   *     database
-   */
-  default long[] executeTogetherOrNull(String sql, List<List<SqlParameter>> values)
-      throws SQLException {
-    return null;
-  }
-
-  /**
    * Hands over the rows of a table one by one, by their key, in a form of which {@link
    * Engine#loader} makes exactly the same.
    */
@@ -63,10 +49,8 @@ public interface EngineTransaction {
     return null;
   }
 
-  /** Only of an engine that has {@link Engine#controlOrNull}. */
-  default TransactionControl control() {
-    throw new UnsupportedOperationException("the engine supports only version 1 of the SQL rules");
-  }
+  /** Its sequences, settings and written rows. */
+  TransactionControl control();
 
   /** What a statement takes and gives. */
   SqlDescription describe(String sql) throws SQLException;

@@ -84,7 +84,7 @@ final class JdbcConnection {
   }
 
   private String effective(String wanted) {
-    return wanted.isEmpty() ? engine.dialect().defaultSchema() : SessionScope.namesOf(wanted);
+    return wanted.isEmpty() ? Dialect.DEFAULT_SCHEMA : SessionScope.namesOf(wanted);
   }
 
   boolean usesSchema(String wanted) {
@@ -245,13 +245,12 @@ final class JdbcConnection {
 
   private SqlRows read(ResultSet results, List<SqlColumn> columns, boolean asText)
       throws SQLException {
-    if (columns.isEmpty() && engine.followsVersion2()) {
+    if (columns.isEmpty()) {
       throw new SQLException("the result has no columns; select at least one value", "0A000");
     }
     return JdbcRows.read(
         results,
         asText || isNested() ? engine.withCurrentTypes(results, columns) : columns,
-        engine.followsVersion2(),
         asText);
   }
 
@@ -407,15 +406,6 @@ final class JdbcConnection {
     } catch (SQLException e) {
       LOG.debug("a connection that cannot roll back is dropped", e);
       return false;
-    }
-  }
-
-  /** Closes the prepared statements with this text. */
-  void forget(String sql) {
-    for (Key key : List.copyOf(prepared.keySet())) {
-      if (key.sql.equals(sql)) {
-        close(prepared.remove(key));
-      }
     }
   }
 

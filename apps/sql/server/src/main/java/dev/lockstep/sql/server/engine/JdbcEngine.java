@@ -8,7 +8,6 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -35,19 +34,6 @@ abstract class JdbcEngine implements Engine {
 
   private boolean closed;
 
-  private volatile boolean version2;
-
-  /** Whether values are treated as version 2 of the SQL rules says. */
-  final boolean followsVersion2() {
-    return version2;
-  }
-
-  /** No transaction is open. Connections that were set up for the other version are dropped. */
-  final void followVersion2(boolean follows) {
-    version2 = follows;
-    dropIdle();
-  }
-
   /** Makes a connection that does not commit by itself. */
   abstract Connection connect() throws SQLException;
 
@@ -56,7 +42,7 @@ abstract class JdbcEngine implements Engine {
 
   /** The query for the rows that checkpoints and exports hold of a table. */
   String select(TableInfo table) {
-    return table.select(dialect());
+    return table.select();
   }
 
   /** The columns of a result, with names of types that do not depend on the connection's past. */
@@ -108,37 +94,6 @@ abstract class JdbcEngine implements Engine {
       idle.clear();
     }
     dropped.forEach(JdbcConnection::discard);
-  }
-
-  @Override
-  public void define(String schema, String sql) throws SQLException {
-    JdbcConnection connection = take();
-    boolean good = false;
-    try (Statement statement = connection.jdbc().createStatement()) {
-      connection.useSchema(schema);
-      statement.execute(sql);
-      connection.jdbc().commit();
-      good = true;
-    } finally {
-      if (!good) {
-        connection.rollbackQuietly();
-      }
-      giveBack(connection, false);
-      dropIdle();
-    }
-  }
-
-  /** What the first column of a query has. */
-  final Set<String> texts(String query) throws SQLException {
-    Set<String> texts = new HashSet<>();
-    try (Connection connection = connect();
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(query)) {
-      while (row.next()) {
-        texts.add(row.getString(1));
-      }
-    }
-    return texts;
   }
 
   @Override

@@ -64,18 +64,13 @@ final class JdbcRows {
     return text == null ? "" : text;
   }
 
-  /**
-   * Reads all rows.
-   *
-   * @param offsets whether H2's timestamps keep their offset. Logged results of version 1 of the
-   *     SQL rules were hashed in UTC
-   */
-  static SqlRows read(ResultSet results, List<SqlColumn> columns, boolean offsets, boolean asText)
+  /** Reads all rows. */
+  static SqlRows read(ResultSet results, List<SqlColumn> columns, boolean asText)
       throws SQLException {
     List<Object[]> rows = new ArrayList<>();
     ResultSize size = new ResultSize();
     while (results.next()) {
-      Object[] row = row(results, columns, offsets, asText, size);
+      Object[] row = row(results, columns, asText, size);
       size.addRow(row);
       rows.add(row);
     }
@@ -83,27 +78,21 @@ final class JdbcRows {
   }
 
   private static Object[] row(
-      ResultSet results, List<SqlColumn> columns, boolean offsets, boolean asText, ResultSize size)
+      ResultSet results, List<SqlColumn> columns, boolean asText, ResultSize size)
       throws SQLException {
     Object[] row = new Object[columns.size()];
     for (int i = 0; i < row.length; i++) {
       row[i] =
           asText && !EXACT.contains(columns.get(i).typeName())
               ? results.getString(i + 1)
-              : value(
-                  results,
-                  i + 1,
-                  columns.get(i).jdbcType(),
-                  columns.get(i).typeName(),
-                  offsets,
-                  size);
+              : value(results, i + 1, columns.get(i).jdbcType(), columns.get(i).typeName(), size);
       size.addValue(row[i]);
     }
     return row;
   }
 
   private static Object value(
-      ResultSet results, int index, int type, String typeName, boolean offsets, ResultSize size)
+      ResultSet results, int index, int type, String typeName, ResultSize size)
       throws SQLException {
     Object value =
         switch (type) {
@@ -125,9 +114,8 @@ final class JdbcRows {
           case Types.TIME -> time(results, index, typeName);
           case Types.TIME_WITH_TIMEZONE -> results.getObject(index, OffsetTime.class);
           case Types.TIMESTAMP -> timestamp(results, index, typeName);
-          case Types.TIMESTAMP_WITH_TIMEZONE ->
-              offsets ? results.getObject(index, OffsetDateTime.class) : utc(results, index);
-          case Types.ARRAY -> array(results.getArray(index), offsets, size);
+          case Types.TIMESTAMP_WITH_TIMEZONE -> results.getObject(index, OffsetDateTime.class);
+          case Types.ARRAY -> array(results.getArray(index), size);
           default ->
               typeName.equalsIgnoreCase("uuid")
                   ? results.getObject(index, UUID.class)
@@ -171,8 +159,7 @@ final class JdbcRows {
     return stays ? time : time.withOffsetSameInstant(ZoneOffset.UTC);
   }
 
-  /** Not by {@link Array#getArray}, with which H2 would make Java objects of a client's bytes. */
-  private static Object array(Array array, boolean offsets, ResultSize size) throws SQLException {
+  private static Object array(Array array, ResultSize size) throws SQLException {
     if (array == null) {
       return null;
     }
@@ -180,8 +167,7 @@ final class JdbcRows {
     try (ResultSet each = array.getResultSet()) {
       while (each.next()) {
         ResultSetMetaData of = each.getMetaData();
-        Object element =
-            value(each, 2, of.getColumnType(2), of.getColumnTypeName(2), offsets, size);
+        Object element = value(each, 2, of.getColumnType(2), of.getColumnTypeName(2), size);
         size.addValue(element);
         elements.add(element);
       }

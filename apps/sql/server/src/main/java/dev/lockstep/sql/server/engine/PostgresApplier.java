@@ -54,12 +54,7 @@ public final class PostgresApplier {
    * logged.
    */
   public boolean needsExclusiveAccess(RowChanges changes) {
-    return new PostgresConstraints(control.layout(), changes, true).needExclusiveAccess();
-  }
-
-  /** Whether the rows lack a column of a constraint, which therefore cannot be checked. */
-  public boolean cannotCheck(RowChanges changes) {
-    return new PostgresConstraints(control.layout(), changes, true).areOpaque();
+    return new PostgresConstraints(control.layout(), changes).needExclusiveAccess();
   }
 
   /**
@@ -75,7 +70,7 @@ public final class PostgresApplier {
         connection.run(SETTINGS.formatted("LOCAL"));
       }
       new PostgresTransactionControl(connection, control).write(changes, control.layout().tables());
-      PostgresConstraints constraints = new PostgresConstraints(control.layout(), changes, true);
+      PostgresConstraints constraints = new PostgresConstraints(control.layout(), changes);
       if ((check == Check.CONSTRAINTS_AND_VALUES && !readBack(connection, changes))
           || (check != Check.NOTHING && !constraints.immediateHold(connection))) {
         return Outcome.CONFLICT;

@@ -7,7 +7,6 @@ import java.sql.SQLException;
 import java.sql.Types;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -31,16 +30,9 @@ final class PostgresConstraints {
   private final RowChanges changes;
   private final List<DatabaseSchema.Reference> references;
 
-  private final boolean typed;
+  /** For the rows of one step. */
+  PostgresConstraints(PostgresControl.Layout layout, RowChanges changes) {
 
-  /**
-   * For the rows of one step.
-   *
-   * @param typed whether a key keeps the types of the columns that it was read from. Version 2 of
-   *     the SQL rules reads it as the type of the other end, which may fail
-   */
-  PostgresConstraints(PostgresControl.Layout layout, RowChanges changes, boolean typed) {
-    this.typed = typed;
     this.layout = layout;
     this.changes = changes;
     references =
@@ -82,10 +74,7 @@ final class PostgresConstraints {
     Set<Key> keys = new LinkedHashSet<>();
     for (TableInfo table : written(whole)) {
       if (RowWriter.isStored(table, columns)) {
-        List<String> markers =
-            typed
-                ? markers(Objects.requireNonNull(whole), columns)
-                : Collections.nCopies(columns.size(), "?");
+        List<String> markers = markers(Objects.requireNonNull(whole), columns);
         for (Object[] row : changes.rows(table, sign)) {
           keys.add(new Key(markers, Arrays.asList(RowWriter.project(table, row, columns))));
         }
@@ -149,10 +138,6 @@ final class PostgresConstraints {
     return references.stream().anyMatch(DatabaseSchema.Reference::deferrable);
   }
 
-  boolean areOpaque() {
-    return references.stream().anyMatch(this::isOpaque);
-  }
-
   boolean deferredHold(JdbcConnection connection) throws SQLException {
     return hold(connection, true);
   }
@@ -211,7 +196,7 @@ final class PostgresConstraints {
     String from = layout.partitioned().contains(table) ? table : "ONLY " + table;
     StringJoiner where = new StringJoiner(" AND ", " WHERE ", suffix);
     for (int i = 0; i < columns.size(); i++) {
-      String conversion = typed ? reference.conversions().get(i) : "";
+      String conversion = reference.conversions().get(i);
       where.add(
           Dialect.quoted(columns.get(i)) + conversion + " = " + key.markers.get(i) + conversion);
     }

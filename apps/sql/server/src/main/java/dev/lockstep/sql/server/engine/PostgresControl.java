@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server.engine;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SessionScope;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Version 2 of the SQL rules on PostgreSQL. Time and random numbers come from functions that read
+ * The {@link EngineControl} of PostgreSQL. Time and random numbers come from functions that read
  * settings of the transaction. A trigger on every table records written rows when it is asked to.
  */
 @NullMarked
@@ -23,11 +22,6 @@ final class PostgresControl implements EngineControl {
   private static final String INSTALL =
       """
       CREATE UNLOGGED TABLE @.written (relation oid, sign int, content text);
-      CREATE FUNCTION @.record() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
-        IF TG_OP <> 'INSERT' THEN INSERT INTO @.written VALUES (TG_RELID, -1, OLD::text); END IF;
-        IF TG_OP <> 'DELETE' THEN INSERT INTO @.written VALUES (TG_RELID, 1, NEW::text); END IF;
-        RETURN NULL;
-      END $$;
       CREATE FUNCTION @.now() RETURNS timestamptz STABLE LANGUAGE sql
         AS $$ SELECT pg_catalog.current_setting('lockstep.time')::timestamptz $$;
       CREATE FUNCTION @.transaction_timestamp() RETURNS timestamptz STABLE LANGUAGE sql
@@ -129,7 +123,7 @@ final class PostgresControl implements EngineControl {
   private final PostgresEngine engine;
   private @Nullable JdbcConnection kept;
 
-  /** What version 1 of the rules allowed and this one does not; it must not block other changes. */
+  /** What a migrated database has although the rules refuse it; it must not block other changes. */
   private Set<String> inherited = Set.of();
 
   private final Map<String, FunctionKind> functions = new ConcurrentHashMap<>();
@@ -138,12 +132,6 @@ final class PostgresControl implements EngineControl {
   private volatile Map<Long, Boolean> provedFunctions = Map.of();
   private volatile @Nullable PostgresHazards hazards;
   private volatile @Nullable PostgresStoredTypes storedTypes;
-
-  /**
-   * The versions whose objects it has. While a checkpoint loads, it has those of 4 and 5 before
-   * those of 3.
-   */
-  private final Set<Integer> installed = ConcurrentHashMap.newKeySet();
 
   private final PostgresWorkspaces workspaces;
   private volatile @Nullable PostgresLoadability loadability;
@@ -158,10 +146,6 @@ final class PostgresControl implements EngineControl {
     return layout;
   }
 
-  boolean has(Ability ability) {
-    return installed.contains(ability.since());
-  }
-
   /** Of the schema at the last {@link #refresh}. */
   PostgresHazards hazards() {
     return Objects.requireNonNull(hazards);
@@ -169,7 +153,7 @@ final class PostgresControl implements EngineControl {
 
   /** The database is emptied. */
   void forget() {
-    installed.clear();
+
     layout = Layout.EMPTY;
     close();
   }
@@ -222,12 +206,17 @@ final class PostgresControl implements EngineControl {
     }
   }
 
-  @Override
-  public void install(List<Change> earlier) throws SQLException {
-    engine.followVersion2(true);
+  /** Adds Lockstep's own objects to an empty database. */
+  void install() throws SQLException {
     transaction(
         connection -> {
-          connection.run(INSTALL);
+          connection.run(
+              String.join(
+                  "; ",
+                  INSTALL,
+                  PostgresLoadability.INSTALL,
+                  PostgresSettings.INSTALL,
+                  PostgresSessionFunctions.INSTALL));
           PostgresCatalog.each(
               connection.jdbc(),
               FUNCTIONS,
@@ -244,48 +233,10 @@ final class PostgresControl implements EngineControl {
               connection.jdbc(),
               "SELECT relname FROM pg_class WHERE relnamespace = 'pg_catalog'::regnamespace",
               row -> catalog.add(row.getString(1)));
-          inherited = PostgresCatalog.forbidden(connection.jdbc());
+
           provedFunctions = PostgresTrees.functions(connection.jdbc());
           return catalog.add("information_schema");
         });
-  }
-
-  @Override
-  public void installVersion3() {
-    installed.add(3);
-  }
-
-  @Override
-  public void installVersion4() throws SQLException {
-    close(); // with the temporary objects that earlier rules accepted
-    provedFunctions =
-        transaction(
-            connection -> {
-              connection.run(PostgresLoadability.INSTALL + "; " + PostgresSettings.INSTALL);
-              return PostgresTrees.functions(connection.jdbc());
-            });
-    installed.add(4);
-  }
-
-  @Override
-  public boolean isVersion4() {
-    return installed.contains(4);
-  }
-
-  @Override
-  public void installVersion5() throws SQLException {
-    provedFunctions =
-        transaction(
-            connection -> {
-              connection.run(PostgresSessionFunctions.INSTALL);
-              return PostgresTrees.functions(connection.jdbc());
-            });
-    installed.add(5);
-  }
-
-  @Override
-  public boolean isVersion5() {
-    return installed.contains(5);
   }
 
   @Override
@@ -344,8 +295,7 @@ final class PostgresControl implements EngineControl {
   }
 
   private static void enter(JdbcConnection connection, Change change) throws SQLException {
-    String schema =
-        change.schema().isEmpty() ? Dialect.POSTGRESQL.defaultSchema() : change.schema();
+    String schema = change.schema().isEmpty() ? Dialect.DEFAULT_SCHEMA : change.schema();
     PostgresCatalog.position(connection.jdbc(), change.positions());
     connection.run(PostgresTransactionControl.context(change.timeMicros(), change.seed()));
     connection.run("SET LOCAL search_path = " + PostgresSettings.path(schema));
@@ -361,7 +311,7 @@ final class PostgresControl implements EngineControl {
   }
 
   @Override
-  public void define(Change change, String withoutRows) throws SQLException {
+  public void define(Change change) throws SQLException {
     execute(change, true);
   }
 
@@ -384,19 +334,13 @@ final class PostgresControl implements EngineControl {
           if (checked) {
             connection.run("SET LOCAL search_path = pg_catalog");
             PostgresCatalog.check(connection.jdbc(), inherited);
-            if (has(Ability.PROVED_STATEMENTS)) {
-              new PostgresHazards(connection.jdbc(), provedFunctions)
-                  .refuseNewSince(hazards(), change.sql());
-            }
+            new PostgresHazards(connection.jdbc(), provedFunctions)
+                .refuseNewSince(hazards(), change.sql());
             if (RENAMES_LABEL.matcher(change.sql()).find()) {
               PostgresCatalog.recheckRows(connection.jdbc(), any -> true);
             }
-            if (has(Ability.PROVED_STATEMENTS)) {
-              Objects.requireNonNull(storedTypes).recheckChanged(connection.jdbc());
-            }
-            if (has(Ability.LOADABLE_ROWS)) {
-              Objects.requireNonNull(loadability).recheckChanged(connection);
-            }
+            Objects.requireNonNull(storedTypes).recheckChanged(connection.jdbc());
+            Objects.requireNonNull(loadability).recheckChanged(connection);
           }
           return change;
         });
@@ -439,12 +383,10 @@ final class PostgresControl implements EngineControl {
   public DatabaseSchema refresh(List<TableInfo> tables) throws SQLException {
     return transaction(
         connection -> {
-          if (has(Ability.LOADABLE_ROWS)) {
-            PostgresLoadability now = new PostgresLoadability(connection.jdbc());
-            now.adjustTriggers(connection);
-            loadability = now;
-            names = PostgresNames.read(connection.jdbc());
-          }
+          PostgresLoadability now = new PostgresLoadability(connection.jdbc());
+          now.adjustTriggers(connection);
+          loadability = now;
+          names = PostgresNames.read(connection.jdbc());
           for (Map.Entry<String, Boolean> each :
               PostgresCatalog.unrecorded(connection.jdbc()).entrySet()) {
             connection.run(
@@ -458,9 +400,8 @@ final class PostgresControl implements EngineControl {
                         + ".record()"
                     : "ALTER TABLE " + each.getKey() + " ENABLE TRIGGER " + OWN_SCHEMA);
           }
-          if (has(Ability.COMMITTEE)) {
-            workspaces.refresh(connection.jdbc());
-          }
+          workspaces.refresh(connection.jdbc());
+          inherited = PostgresCatalog.forbidden(connection.jdbc());
           Map<String, TableInfo> byName = new HashMap<>();
           DatabaseSchema schema = PostgresCatalog.schema(connection.jdbc());
           for (TableInfo table : tables) {

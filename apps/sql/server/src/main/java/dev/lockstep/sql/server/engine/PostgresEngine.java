@@ -1,9 +1,7 @@
 package dev.lockstep.sql.server.engine;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.SqlColumn;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -14,7 +12,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.postgresql.Driver;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.QueryExecutor;
@@ -39,6 +36,9 @@ public final class PostgresEngine extends JdbcEngine {
   /** How long a session may take to show that it is alive. */
   static final int ALIVE_SECONDS = 10;
 
+  /** How its database is reached; the server is null unless it is the replica's own. */
+  public record Address(String url, String user, String password, PostgresServer server) {}
+
   private final String url;
   private final Object witnessGuard = new Object();
   private Connection witnessOrNull;
@@ -47,9 +47,6 @@ public final class PostgresEngine extends JdbcEngine {
   private final PostgresControl control = new PostgresControl(this);
   private volatile boolean defers;
   private volatile PostgresOuterTransaction outerOrNull;
-
-  /** By qualified name, the tables with keys that lack their included columns. */
-  private volatile Map<String, TableInfo> sortable = Map.of();
 
   /**
    * @param url {@code jdbc:postgresql:...}
@@ -79,9 +76,10 @@ public final class PostgresEngine extends JdbcEngine {
             + " -c jit=off -c synchronous_commit=off -c bytea_output=hex");
   }
 
-  @Override
-  public Dialect dialect() {
-    return Dialect.POSTGRESQL;
+  /** For the reader of an earlier release, which uses the same database before the migration. */
+  public Address address() {
+    return new Address(
+        url, properties.getProperty("user"), properties.getProperty("password"), serverOrNull);
   }
 
   @Override
@@ -161,14 +159,11 @@ public final class PostgresEngine extends JdbcEngine {
     // differently then.
     QueryExecutor wire = connection.unwrap(BaseConnection.class).getQueryExecutor();
     List.copyOf(wire.getBinaryReceiveOids()).forEach(wire::removeBinaryReceiveOid);
-    if (followsVersion2()) {
-      // The driver sends this JVM's zone, which overrides the option. Logs of version 1 of the SQL
-      // rules were executed in that zone, and must be replayed in it.
-      try (Statement statement = connection.createStatement()) {
-        statement.execute("SET TIME ZONE 'UTC'");
-        // A custom plan folds parameters, and may fail where a warmer connection's plan does not.
-        statement.execute("SET plan_cache_mode = force_generic_plan");
-      }
+    // The driver sends this JVM's zone, which overrides the option.
+    try (Statement statement = connection.createStatement()) {
+      statement.execute("SET TIME ZONE 'UTC'");
+      // A custom plan folds parameters, and may fail where a warmer connection's plan does not.
+      statement.execute("SET plan_cache_mode = force_generic_plan");
     }
     connection.setAutoCommit(false);
     connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
@@ -239,18 +234,12 @@ public final class PostgresEngine extends JdbcEngine {
     }
   }
 
-  @Override
-  public void define(String schema, String sql) throws SQLException {
-    noteDeferral(sql);
-    super.define(schema, sql);
-  }
-
   void noteDeferral(String definition) {
     defers |= definition.toUpperCase(Locale.ROOT).contains("DEFERR");
   }
 
   @Override
-  public EngineControl controlOrNull() {
+  public EngineControl control() {
     return control;
   }
 
@@ -262,9 +251,8 @@ public final class PostgresEngine extends JdbcEngine {
   /** Rows whose partition depends on an OID count as rows of the table above it. */
   @Override
   String select(TableInfo table) {
-    String own = super.select(sortable.getOrDefault(table.qualified(), table));
-    Map<String, String> placed =
-        control.has(Ability.PROVED_STATEMENTS) ? control.placedByOid() : Map.of();
+    String own = super.select(table);
+    Map<String, String> placed = control.placedByOid();
     String from = " FROM ONLY " + table.qualified();
     if (placed.containsKey(table.qualified())) {
       return own.replace(from, from + " WHERE false");
@@ -281,7 +269,7 @@ public final class PostgresEngine extends JdbcEngine {
 
   @Override
   public void clear() throws SQLException {
-    followVersion2(false);
+    dropIdle();
     control.forget();
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {
@@ -304,6 +292,7 @@ public final class PostgresEngine extends JdbcEngine {
       statement.execute("CREATE SCHEMA " + MARK);
       connection.commit();
     }
+    control.install();
   }
 
   /** What somebody keeps in a database must not be lost because its address was given to us. */
@@ -346,28 +335,19 @@ public final class PostgresEngine extends JdbcEngine {
       FROM pg_index i JOIN pg_class c ON c.oid = i.indrelid
           JOIN pg_namespace n ON n.oid = c.relnamespace
           JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum = ANY(i.indkey)
-      WHERE i.indisprimary AND (/* all */ array_position(i.indkey::int2[], a.attnum) < i.indnkeyatts) AND"""
+      WHERE i.indisprimary AND array_position(i.indkey::int2[], a.attnum) < i.indnkeyatts AND"""
           + OURS
           + "ORDER BY n.nspname COLLATE \"C\", c.relname COLLATE \"C\","
           + " array_position(i.indkey::int2[], a.attnum)";
 
   @Override
   public List<TableInfo> tables() throws SQLException {
-    List<TableInfo> tables = tables(KEYS);
-    sortable = tables.stream().collect(Collectors.toMap(TableInfo::qualified, each -> each));
-    // Earlier rules took included columns for a part of the key, and their logs depend on that.
-    return control.has(Ability.LOADABLE_ROWS)
-        ? tables
-        : tables(KEYS.replace("/* all */", "true OR"));
-  }
-
-  private List<TableInfo> tables(String keys) throws SQLException {
     return control.transactionInDefaultSchema(
         connection ->
             Catalog.tables(
                 connection.jdbc(),
                 COLUMNS,
-                keys,
+                KEYS,
                 row -> {
                   String identity = row.getString(6);
                   boolean computed = !row.getString(7).isEmpty();
@@ -395,45 +375,6 @@ public final class PostgresEngine extends JdbcEngine {
               row -> names.add(row.getString(1)));
           return names;
         });
-  }
-
-  private static final String SEQUENCE =
-      "SELECT n.nspname, c.relname, s.seqincrement FROM pg_sequence s"
-          + " JOIN pg_class c ON c.oid = s.seqrelid JOIN pg_namespace n ON n.oid = c.relnamespace ";
-
-  private static final String OF_COLUMN =
-      "JOIN pg_depend d ON d.objid = c.oid AND d.deptype IN ('a', 'i')"
-          + " JOIN pg_class t ON t.oid = d.refobjid"
-          + " JOIN pg_namespace m ON m.oid = t.relnamespace"
-          + " JOIN pg_attribute a ON a.attrelid = t.oid AND a.attnum = d.refobjsubid"
-          + " WHERE m.nspname = ? AND t.relname = ? AND a.attname = ?";
-
-  @Override
-  public Sequence sequenceOrNull(String schema, String name, String columnOrNull)
-      throws SQLException {
-    String query =
-        SEQUENCE + (columnOrNull == null ? "WHERE n.nspname = ? AND c.relname = ?" : OF_COLUMN);
-    try (Connection connection = connect();
-        PreparedStatement find = connection.prepareStatement(query)) {
-      find.setString(1, schema);
-      find.setString(2, name);
-      if (columnOrNull != null) {
-        find.setString(3, columnOrNull);
-      }
-      try (ResultSet found = find.executeQuery()) {
-        if (!found.next()) {
-          return null;
-        }
-        long increment = found.getLong(3);
-        String where =
-            Dialect.quoted(found.getString(1)) + "." + Dialect.quoted(found.getString(2));
-        try (Statement read = connection.createStatement();
-            ResultSet now = read.executeQuery("SELECT last_value, is_called FROM " + where)) {
-          now.next();
-          return new Sequence(now.getLong(1) + (now.getBoolean(2) ? increment : 0), increment);
-        }
-      }
-    }
   }
 
   @Override

@@ -7,9 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Checks that a checkpoint could hold and load each row, under version 4 of the SQL rules.
- * PostgreSQL can compute values that it does not accept as input, so a row is read back from its
- * text unless all its types are known to survive that. Made for one state of the schema.
+ * Checks that a checkpoint could hold and load each row. PostgreSQL can compute values that it does
+ * not accept as input, so a row is read back from its text unless all its types are known to
+ * survive that. Made for one state of the schema.
  */
 @NullMarked
 final class PostgresLoadability {

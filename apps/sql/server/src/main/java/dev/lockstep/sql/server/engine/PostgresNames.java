@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 import org.postgresql.jdbc.PgResultSet;
 
 /**
- * What version 4 of the SQL rules needs beside the {@link DatabaseSchema}.
+ * What the SQL rules need beside the {@link DatabaseSchema}.
  *
  * @param views their qualified names
  * @param types the qualified names of the application's, by OID

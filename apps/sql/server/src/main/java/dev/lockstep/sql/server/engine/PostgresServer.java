@@ -18,11 +18,15 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.postgresql.Driver;
 import org.slf4j.Logger;
@@ -38,6 +42,12 @@ public final class PostgresServer implements AutoCloseable {
 
   /** Where distributions put it. */
   private static final Path ROOT = Path.of("/usr/lib/postgresql");
+
+  /** Says how to install it. */
+  public static final String NOT_INSTALLED =
+      "PostgreSQL is not installed here: neither "
+          + ROOT
+          + " nor the PATH has initdb and pg_ctl; install it (on Debian: apt-get install postgresql), or give addresses of databases";
 
   /** PostgreSQL refuses to run as root, so root runs it as this user. */
   private static final String SERVICE_USER = "postgres";
@@ -66,13 +76,23 @@ public final class PostgresServer implements AutoCloseable {
 
   private static final String DATABASE = "lockstep";
   private static final int COMMAND_SECONDS = 60;
+  private static final AtomicInteger SCRATCH_DATABASES = new AtomicInteger();
+  private static final Map<Integer, PostgresServer> SHARED = new HashMap<>();
 
   private final Path bin;
   private final Path folder;
   private final int port;
   private final String password;
 
+  /** Its own, or one of those that {@link #scratch} makes. */
+  private final String database;
+
   private PostgresServer(Path bin, Path folder, int port, String password) {
+    this(bin, folder, port, password, DATABASE);
+  }
+
+  private PostgresServer(Path bin, Path folder, int port, String password, String database) {
+    this.database = database;
     this.bin = bin;
     this.folder = folder;
     this.port = port;
@@ -122,15 +142,7 @@ public final class PostgresServer implements AutoCloseable {
   public static PostgresServer start(Path folder, int wantedPort, String locale)
       throws IOException {
     int port = wantedPort == 0 ? freePort() : wantedPort;
-    Path bin =
-        installed()
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "PostgreSQL is not installed here: neither "
-                            + ROOT
-                            + " nor the PATH has initdb and pg_ctl; install it (on Debian:"
-                            + " apt-get install postgresql), or give addresses of databases"));
+    Path bin = requireInstalled();
     byte[] secret = new byte[18];
     new SecureRandom().nextBytes(secret);
     PostgresServer server =
@@ -145,6 +157,50 @@ public final class PostgresServer implements AutoCloseable {
       server.close();
       throw e;
     }
+  }
+
+  public static boolean isInstalled() {
+    return installed().isPresent();
+  }
+
+  /** Like {@link #installed}, but fails with a sentence that says how to install it. */
+  public static Path requireInstalled() throws IOException {
+    return installed().orElseThrow(() -> new IOException(NOT_INSTALLED));
+  }
+
+  /** A new database for tests, which closing drops. */
+  public static PostgresServer scratch() throws IOException {
+    return scratch(0, scratchName());
+  }
+
+  /**
+   * The same on one of several servers that last as long as the JVM, because a server takes seconds
+   * to make. The databases of one group need the same name.
+   */
+  public static PostgresServer scratch(int server, String name) throws IOException {
+    PostgresServer shared = shared(server);
+    try {
+      shared.administer("CREATE DATABASE " + name + " OWNER " + USER);
+    } catch (SQLException e) {
+      throw new IOException("no database can be made: " + e.getMessage(), e);
+    }
+    return new PostgresServer(shared.bin, shared.folder, shared.port, shared.password, name);
+  }
+
+  /** A name that no scratch database has. */
+  public static String scratchName() {
+    return DATABASE + SCRATCH_DATABASES.incrementAndGet();
+  }
+
+  private static synchronized PostgresServer shared(int number) throws IOException {
+    PostgresServer server = SHARED.get(number);
+    if (server == null) {
+      server =
+          start(Path.of(System.getProperty("java.io.tmpdir"), "lockstep-" + UUID.randomUUID()), 0);
+      Runtime.getRuntime().addShutdownHook(new Thread(server::close));
+      SHARED.put(number, server);
+    }
+    return server;
   }
 
   /** Stops the server that was started with a folder, if one runs, and removes its files. */
@@ -354,41 +410,43 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   /** Runs a statement of Lockstep's own as the superuser, and commits it. */
-  void administer(String sql) throws SQLException {
+  public void administer(String sql) throws SQLException {
     try (Connection connection = new Driver().connect(address(), new Properties());
         Statement statement = connection.createStatement()) {
       statement.execute(sql);
     }
   }
 
-  private String url(String database) {
-    return "jdbc:postgresql://127.0.0.1:" + port + "/" + database;
+  private String url(String name) {
+    return "jdbc:postgresql://127.0.0.1:" + port + "/" + name;
   }
 
   /**
    * The address of its database, with superuser and password, for whoever is to use it directly.
    */
   public String address() {
-    return url(DATABASE) + "?user=" + SUPERUSER + "&password=" + password;
+    return url(database) + "?user=" + SUPERUSER + "&password=" + password;
   }
 
   /** An engine on the server's database, which ends the server when it is closed. */
-  public Engine engine() {
-    return new PostgresEngine(url(DATABASE), USER, password, this);
+  public PostgresEngine engine() {
+    return new PostgresEngine(url(database), USER, password, this);
   }
 
-  /** An engine on the server's database, for tests that open several after one another. */
-  Engine engineThatLeavesItRunning() {
-    return new PostgresEngine(url(DATABASE), USER, password);
-  }
-
-  /** Stops the server and removes its files. */
+  /** Stops the server and removes its files, or drops a {@link #scratch} database. */
   @Override
   public void close() {
     try {
-      removeOld();
+      if (database.equals(DATABASE)) {
+        removeOld();
+      } else {
+        new PostgresServer(bin, folder, port, password)
+            .administer("DROP DATABASE IF EXISTS " + database + " WITH (FORCE)");
+      }
     } catch (IOException e) {
       LOG.warn("the files of a PostgreSQL server in {} cannot be removed", folder, e);
+    } catch (SQLException e) {
+      LOG.debug("{} ends with its server", database, e);
     }
   }
 }

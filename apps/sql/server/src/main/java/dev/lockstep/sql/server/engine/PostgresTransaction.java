@@ -103,15 +103,6 @@ final class PostgresTransaction extends JdbcTransaction {
   }
 
   @Override
-  public long[] executeTogetherOrNull(String sql, List<List<SqlParameter>> values)
-      throws SQLException {
-    if (values.size() < TOGETHER_LEAST || !isPlainChange(sql)) {
-      return null;
-    }
-    return together(() -> connection().executeBatch(sql, values), values.size());
-  }
-
-  @Override
   public long[] sumTogetherOrNull(String sql, List<List<SqlParameter>> values, RowConsumer returned)
       throws SQLException {
     return values.size() < TOGETHER_LEAST

@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server.engine;
 
-import dev.lockstep.sql.message.Ability;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlParameter;
 import java.sql.PreparedStatement;
@@ -129,7 +128,7 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
     }
     Object[] fields = storedFields(table, text);
     TableInfo whole = control.layout().tables().get(control.placedByOid().getOrDefault(name, ""));
-    if (whole != null && control.has(Ability.PROVED_STATEMENTS)) {
+    if (whole != null) {
       changes.count(
           whole.qualified(),
           ResultHash.encoded(
@@ -194,8 +193,7 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
   }
 
   private PostgresConstraints constraints(RowChanges changes) {
-    return new PostgresConstraints(
-        control.layout(), changes, control.has(Ability.PROVED_STATEMENTS));
+    return new PostgresConstraints(control.layout(), changes);
   }
 
   @Override

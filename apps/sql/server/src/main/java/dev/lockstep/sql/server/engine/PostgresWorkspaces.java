@@ -6,10 +6,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * What {@link dev.lockstep.sql.message.Ability#COMMITTEE} needs of a PostgreSQL database. Safe for
- * any number of threads.
- */
+/** What a committee needs of a PostgreSQL database. Safe for any number of threads. */
 @NullMarked
 public final class PostgresWorkspaces {
   /** Whether a CHECK calls a function that follows a setting, or converts through text. */

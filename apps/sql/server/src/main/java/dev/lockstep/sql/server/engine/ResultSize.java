@@ -13,8 +13,6 @@ final class ResultSize {
   /** Larger results are refused: they are held whole, several times. */
   private static final long BYTES_MAX = 32L << 20;
 
-  private static final int OBJECT_BYTES = 32;
-
   private long encodedBytes;
 
   /** Never more than the row's encoding, so that the early check refuses no result that fits. */
@@ -29,12 +27,10 @@ final class ResultSize {
       rowBytes += bytes.length;
     }
     check();
-    AllocationMeter.charge(OBJECT_BYTES);
   }
 
   /** Ends the current row, and counts its exact size. */
   void addRow(Object[] row) throws SQLException {
-    AllocationMeter.charge(rowBytes * Character.BYTES);
     rowBytes = 0;
     encodedBytes += ResultHash.encoded(row).length;
     check();

@@ -28,7 +28,7 @@ public final class RowChanges {
   /** What a row takes in the encoding beside its values. */
   static final int ROW_OVERHEAD_BYTES = 8;
 
-  /** Stands before locks, which version 2 of the SQL rules lacks. No count begins with it. */
+  /** Stands before locks. No count begins with it. */
   private static final int WITH_LOCKS = 0xFF;
 
   /**

@@ -33,9 +33,9 @@ public record RowLock(String table, long key, Mode mode) {
     SHARE,
     /** It is written on PostgreSQL, which finds the conflicts between two writers itself. */
     WRITE,
-    /** {@code FOR NO KEY UPDATE}; or it is written on H2, which overlooks unchanged values. */
+    /** {@code FOR NO KEY UPDATE}. */
     NO_KEY_UPDATE,
-    /** {@code FOR UPDATE}; or on H2 the key to which others may refer is removed. */
+    /** {@code FOR UPDATE}. */
     UPDATE;
 
     /** Whether two transactions that hold these on one row must see each other's commits. */

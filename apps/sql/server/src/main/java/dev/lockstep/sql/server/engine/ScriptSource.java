@@ -6,15 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.StringJoiner;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.h2.constraint.Constraint;
-import org.h2.constraint.ConstraintReferential;
-import org.h2.jdbc.JdbcResultSet;
-import org.h2.schema.Schema;
-import org.h2.util.HasSQL;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -36,43 +28,29 @@ public final class ScriptSource {
           + EngineControl.OWN_SCHEMA
           + "'";
 
-  /** Types of H2 with values that are equal in a sort but differ as text. */
-  private static final Set<String> H2_TIES =
-      Set.of("TIMESTAMP WITH TIME ZONE", "TIME WITH TIME ZONE", "VARCHAR_IGNORECASE", "ARRAY");
-
-  /** The name of an identity's sequence on H2: that of its table, and that of its column. */
-  private static final Pattern H2_IDENTITY =
-      Pattern.compile("((?:\"[^\"]*+\")++\\.(?:\"[^\"]*+\")++)\\.(.+)", Pattern.DOTALL);
-
   /** A foreign key or a trigger, which must be out of the way while rows are loaded. */
   public record Suspension(String suspend, String resume) {}
 
-  private final boolean postgres;
   private final JdbcConnection connection;
   private @Nullable ResultSet rows;
   private int columns;
 
-  private ScriptSource(boolean postgres, JdbcConnection connection) {
-    this.postgres = postgres;
+  private ScriptSource(JdbcConnection connection) {
     this.connection = connection;
   }
 
   /** Reads from the snapshot of a transaction. */
-  public static ScriptSource of(Dialect dialect, EngineTransaction transaction)
-      throws SQLException {
+  public static ScriptSource of(EngineTransaction transaction) throws SQLException {
     if (!(transaction instanceof JdbcTransaction jdbc)) {
       throw new SQLException("this engine cannot be exported", "0A000");
     }
-    return new ScriptSource(dialect == Dialect.POSTGRESQL, jdbc.connection());
+    return new ScriptSource(jdbc.connection());
   }
 
   /** Statements that put sequences at their positions. */
-  public static List<String> positions(Dialect dialect, Map<String, SequenceState> states) {
+  public static List<String> positions(Map<String, SequenceState> states) {
     List<String> statements = new ArrayList<>();
-    states.forEach(
-        (name, state) ->
-            statements.add(
-                dialect == Dialect.H2 ? h2Position(name, state) : postgresPosition(name, state)));
+    states.forEach((name, state) -> statements.add(postgresPosition(name, state)));
     return statements;
   }
 
@@ -87,44 +65,16 @@ public final class ScriptSource {
         + ")";
   }
 
-  private static String h2Position(String name, SequenceState state) {
-    Matcher identity = H2_IDENTITY.matcher(name);
-    Long next = state.next();
-    if (identity.matches()) {
-      return "ALTER TABLE "
-          + identity.group(1)
-          + " ALTER COLUMN "
-          + identity.group(2)
-          + (next == null ? " SET EXHAUSTED" : " RESTART WITH " + next);
-    }
-    return "ALTER SEQUENCE " + name + (next == null ? " EXHAUSTED" : " RESTART WITH " + next);
-  }
-
   /** All foreign keys and triggers. */
   public List<Suspension> suspensions() throws SQLException {
     List<Suspension> all = new ArrayList<>();
-    if (postgres) {
-      // With this path the catalogue's functions qualify every name.
-      connection.run("SAVEPOINT lockstep_export; SET LOCAL search_path = pg_catalog");
-      PostgresCatalog.each(
-          connection.jdbc(),
-          POSTGRES_SUSPENSIONS,
-          row -> all.add(new Suspension(row.getString(1), row.getString(2))));
-      connection.run("ROLLBACK TO lockstep_export; RELEASE lockstep_export");
-    } else {
-      for (Schema schema :
-          H2Control.sessionOf(connection.jdbc()).getDatabase().getAllSchemasNoMeta()) {
-        for (Constraint constraint : schema.getAllConstraints()) {
-          if (constraint instanceof ConstraintReferential key) {
-            String drop = " DROP CONSTRAINT " + key.getSQL(HasSQL.DEFAULT_SQL_FLAGS);
-            all.add(
-                new Suspension(
-                    "ALTER TABLE " + H2Catalog.name(key.getTable()) + drop,
-                    key.getCreateSQLWithoutIndexes()));
-          }
-        }
-      }
-    }
+    // With this path the catalogue's functions qualify every name.
+    connection.run("SAVEPOINT lockstep_export; SET LOCAL search_path = pg_catalog");
+    PostgresCatalog.each(
+        connection.jdbc(),
+        POSTGRES_SUSPENSIONS,
+        row -> all.add(new Suspension(row.getString(1), row.getString(2))));
+    connection.run("ROLLBACK TO lockstep_export; RELEASE lockstep_export");
     all.sort(Comparator.comparing(Suspension::suspend));
     return all;
   }
@@ -135,17 +85,12 @@ public final class ScriptSource {
     String list = "(" + String.join(", ", names) + ")";
     String order = "";
     if (table.primaryKey().isEmpty() && !names.isEmpty()) {
-      List<String> keys = new ArrayList<>(names);
-      table.stored().stream()
-          .filter(column -> H2_TIES.contains(column.typeName()))
-          .forEach(column -> keys.add("CAST(" + Dialect.quoted(column.name()) + " AS VARCHAR)"));
-      order =
-          " ORDER BY "
-              + (postgres ? "ROW" + list + "::text COLLATE \"C\"" : String.join(", ", keys));
+
+      order = " ORDER BY " + ("ROW" + list + "::text COLLATE \"C\"");
     }
     rows = connection.openCursor(connection.engine().select(table) + order);
     columns = names.size();
-    return table.qualified() + (postgres && names.isEmpty() ? "" : " " + list);
+    return table.qualified() + (names.isEmpty() ? "" : " " + list);
   }
 
   /** The next row of the table; null at its end, or if none is open. */
@@ -158,12 +103,9 @@ public final class ScriptSource {
       row.close();
       return null;
     }
-    StringJoiner text = postgres ? new StringJoiner("\t") : new StringJoiner(", ", "(", ")");
+    StringJoiner text = new StringJoiner("\t");
     for (int i = 1; i <= columns; i++) {
-      text.add(
-          postgres
-              ? copyText(row.getString(i))
-              : ((JdbcResultSet) row).getInternal(i).getSQL(HasSQL.NO_CASTS));
+      text.add(copyText(row.getString(i)));
     }
     return text.toString();
   }

@@ -46,14 +46,14 @@ public record TableInfo(String schema, String name, List<Column> columns, List<S
   }
 
   /** Reads all rows of the columns that can be written, in one order. */
-  public String select(Dialect dialect) {
+  public String select() {
     List<String> names = stored().stream().map(column -> Dialect.quoted(column.name)).toList();
     String order =
         primaryKey.isEmpty()
             ? ""
             : " ORDER BY " + String.join(", ", primaryKey.stream().map(Dialect::quoted).toList());
     // Rows of partitions and heirs are theirs.
-    String from = dialect == Dialect.POSTGRESQL ? " FROM ONLY " : " FROM ";
+    String from = " FROM ONLY ";
     return "SELECT " + String.join(", ", names) + from + qualified() + order;
   }
 }

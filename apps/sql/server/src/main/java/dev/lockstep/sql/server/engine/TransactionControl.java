@@ -8,7 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** What version 2 of the SQL rules needs of a transaction. One thread at a time. */
+/** What the SQL rules need of a transaction. One thread at a time. */
 @NullMarked
 public interface TransactionControl {
   /**
@@ -23,7 +23,7 @@ public interface TransactionControl {
   void setContext(long timeMicros, long seed) throws SQLException;
 
   /** Lets the engine plan each query for its values, in a transaction that is never repeated. */
-  default void planForValues() throws SQLException {}
+  void planForValues() throws SQLException;
 
   /** Moves sequences. All transactions see that at once, so callers take turns. */
   void position(Map<String, SequenceState> sequences) throws SQLException;
@@ -39,27 +39,14 @@ public interface TransactionControl {
 
   /**
    * The locks that go with the rows which the last {@link #stopRecording} or {@link #apply}
-   * covered. Only under version 3 of the SQL rules.
+   * covered.
    *
    * @param changes those rows; null if they were too many
    */
-  default Set<RowLock> locks(@Nullable RowChanges changes) throws SQLException {
-    throw new UnsupportedOperationException(
-        "the engine does not support version 3 of the SQL rules");
-  }
+  Set<RowLock> locks(@Nullable RowChanges changes) throws SQLException;
 
-  /** Like {@link #locks} after a recording, but very many rows may lock their tables whole. */
-  default Set<RowLock> escalatedLocks(@Nullable RowChanges changes) throws SQLException {
-    return locks(changes);
-  }
-
-  /**
-   * What PostgreSQL makes of a statement with parameters of these types. Nothing is executed. Only
-   * under version 3 of the SQL rules.
-   */
-  default Resolution resolve(String sql, List<SqlParameter> parameters) throws SQLException {
-    throw new UnsupportedOperationException("only PostgreSQL resolves statements");
-  }
+  /** What PostgreSQL makes of a statement with parameters of these types. Nothing is executed. */
+  Resolution resolve(String sql, List<SqlParameter> parameters) throws SQLException;
 
   /** Whether no other transaction may run or hold a lock while these changes are applied. */
   boolean needsExclusiveAccess(RowChanges changes);
@@ -78,18 +65,13 @@ public interface TransactionControl {
   /** At the end of the transaction: whether applied changes satisfy the deferrable constraints. */
   boolean satisfiesDeferred(RowChanges changes) throws SQLException;
 
-  /**
-   * Applies a session's settings, or with none the fixed ones. Only under version 4 of the SQL
-   * rules.
-   */
-  default void useSettings(Map<String, String> settings) throws SQLException {
-    throw new UnsupportedOperationException("only PostgreSQL has settings");
-  }
+  /** Applies a session's settings, or with none the fixed ones. */
+  void useSettings(Map<String, String> settings) throws SQLException;
 
   /**
    * Makes functions read their literals again if they last ran under other settings.
    *
    * @param settings as {@link dev.lockstep.sql.message.SessionScope#comment} gives them
    */
-  default void planFunctionsFor(String settings) throws SQLException {}
+  void planFunctionsFor(String settings) throws SQLException;
 }

@@ -1,20 +1,17 @@
 package dev.lockstep.sql.server.determinism;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.lockstep.sql.server.engine.Dialect;
+import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.server.engine.TableInfo;
-import dev.lockstep.sql.server.version1.Planner;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ExtentTest {
   private static TableInfo table(String name, List<String> columns, String... key) {
     return new TableInfo(
-        "PUBLIC",
+        "public",
         name,
         columns.stream()
             .map(each -> new TableInfo.Column(each, "INTEGER", null, false, false, false, true))
@@ -24,27 +21,29 @@ class ExtentTest {
 
   private static final List<TableInfo> TABLES =
       List.of(
-          table("WAREHOUSE", List.of("W_ID", "W_TAX"), "W_ID"),
-          table("CUSTOMER", List.of("C_W_ID", "C_ID", "C_NAME"), "C_W_ID", "C_ID"),
-          table("NOTE", List.of("TEXT")));
+          table("warehouse", List.of("w_id", "w_tax"), "w_id"),
+          table("customer", List.of("c_w_id", "c_id", "c_name"), "c_w_id", "c_id"),
+          table("note", List.of("text")));
 
-  private final Planner planner =
-      new Planner(
-          Dialect.H2,
-          new KnownTables() {
-            @Override
-            public TableInfo findOrNull(String schema, String name) {
-              return TABLES.stream()
-                  .filter(table -> table.name().equals(name))
-                  .findFirst()
-                  .orElse(null);
-            }
+  private final KnownTables tables =
+      new KnownTables() {
+        @Override
+        public TableInfo findOrNull(String schema, String name) {
+          return TABLES.stream()
+              .filter(table -> table.name().equals(name))
+              .findFirst()
+              .orElse(null);
+        }
 
-            @Override
-            public int resultColumns(String schema, String sql) {
-              return 1;
-            }
-          });
+        @Override
+        public List<SqlColumn> columnsOrNull(String schema, String sql) {
+          return null;
+        }
+      };
+
+  private boolean isLimited(String sql) throws RefusedSql {
+    return Extent.isLimited(sql, Lexer.tokens(sql), "", tables);
+  }
 
   @ParameterizedTest
   @ValueSource(
@@ -60,17 +59,15 @@ class ExtentTest {
         "INSERT INTO note SELECT c_name FROM customer",
         "UPDATE customer SET c_name = c_name || ? WHERE c_name IS DISTINCT FROM ?",
         "DELETE FROM customer WHERE c_id = TRIM(BOTH FROM ?)",
-        "MERGE INTO warehouse KEY (w_id) VALUES (1, 2)",
-        "CREATE VIEW v AS SELECT 1 AS one FROM customer, customer AS other",
       })
   void whatGoesThroughOneTableIsLimited(String sql) throws RefusedSql {
-    assertThat(planner.plan("", sql).limited()).isTrue();
+    assertThat(isLimited(sql)).isTrue();
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "SELECT * FROM SYSTEM_RANGE(1, 1000000000000)",
+        "SELECT * FROM generate_series(1, 1000000000000)",
         "SELECT * FROM some_view",
         "SELECT c_name, COUNT(*) FROM customer GROUP BY c_name",
         "SELECT COUNT(DISTINCT c_name) FROM customer",
@@ -94,23 +91,13 @@ class ExtentTest {
         "MERGE INTO warehouse USING customer ON w_id = c_w_id WHEN MATCHED THEN DELETE",
       })
   void whatMayTakeLongIsNot(String sql) throws RefusedSql {
-    assertThat(planner.plan("", sql).limited()).isFalse();
+    assertThat(isLimited(sql)).isFalse();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"c_name || ", "CONCAT(c_name), "})
   void longTextsAreNotPutTogetherWithoutEnd(String part) throws RefusedSql {
-    assertThat(planner.plan("", "SELECT " + part.repeat(9) + "1 FROM customer").limited()).isTrue();
-    assertThat(planner.plan("", "SELECT " + part.repeat(99) + "1 FROM customer").limited())
-        .isFalse();
-  }
-
-  @Test
-  void aTableIsNotFilledForLongWhileItIsMade() throws RefusedSql {
-    String made = "CREATE TABLE n AS SELECT * FROM customer, note";
-    planner.plan("", made + " WITH NO DATA");
-    assertThatThrownBy(() -> planner.plan("", made))
-        .isInstanceOf(RefusedSql.class)
-        .hasMessageContaining("INSERT ... SELECT");
+    assertThat(isLimited("SELECT " + part.repeat(9) + "1 FROM customer")).isTrue();
+    assertThat(isLimited("SELECT " + part.repeat(99) + "1 FROM customer")).isFalse();
   }
 }

@@ -1,6 +1,5 @@
 package dev.lockstep.sql.tests.consumers;
 
-import dev.lockstep.sql.client.SqlVariant;
 import dev.lockstep.sql.tests.Clusters;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -9,26 +8,17 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.Arguments;
 
 /** Databases for tests with a parameter: each time an empty one. */
 final class Databases {
-  private static final AtomicInteger COUNT = new AtomicInteger();
 
   private Databases() {}
 
-  /** The name of a kind of database, and the URL of an empty one. */
-  static Stream<Arguments> urls() throws SQLException {
-    if (Clusters.isOnPostgres()) {
-      return Stream.of(
-          Arguments.of("lockstep on PostgreSQL", Clusters.sharedUrl(SqlVariant.OPTIMISED)));
-    }
-    return Stream.of(
-        Arguments.of("h2", "jdbc:h2:mem:consumer" + COUNT.incrementAndGet() + ";DB_CLOSE_DELAY=-1"),
-        Arguments.of("lockstep, standard", Clusters.sharedUrl(SqlVariant.STANDARD)),
-        Arguments.of("lockstep, optimised", Clusters.sharedUrl(SqlVariant.OPTIMISED)));
+  /** The name of a kind of database, and its URL. */
+  static Stream<Arguments> urls() {
+    return Stream.of(Arguments.of("lockstep", Clusters.sharedUrl()));
   }
 
   /** Drops all tables. */

@@ -1,9 +1,7 @@
 package dev.lockstep.sql.tests.consumers;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.lockstep.sql.tests.Clusters;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.util.Collections;
@@ -15,8 +13,10 @@ import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.MigrationInfo;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 @Tag("integration")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class FlywayTest {
 
   @ConsumerTest
@@ -41,11 +41,10 @@ class FlywayTest {
     }
   }
 
-  /** As when several instances of an application start. On H2 Flyway has no lock to speak of. */
+  /** As when several instances of an application start. */
   @ConsumerTest
   void ofThoseThatMigrateAtTheSameTimeOneDoesEachMigration(String name, String url)
       throws Exception {
-    assumeTrue(Clusters.isOnPostgres());
     Databases.empty(url);
     Callable<Integer> migration =
         () ->

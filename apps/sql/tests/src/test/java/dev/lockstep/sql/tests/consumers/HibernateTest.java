@@ -22,8 +22,10 @@ import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.cfg.Configuration;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 @Tag("slow")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class HibernateTest {
 
   @Entity(name = "Author")

@@ -19,8 +19,10 @@ import org.jooq.Table;
 import org.jooq.impl.DSL;
 import org.jooq.impl.SQLDataType;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 @Tag("slow")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class JooqTest {
   private static final Table<Record> ITEM = table(name("item"));
   private static final Field<Integer> ID = field(name("id"), SQLDataType.INTEGER);

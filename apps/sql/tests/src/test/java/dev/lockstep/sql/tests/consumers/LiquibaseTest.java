@@ -13,8 +13,10 @@ import liquibase.database.DatabaseFactory;
 import liquibase.database.jvm.JdbcConnection;
 import liquibase.resource.ClassLoaderResourceAccessor;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 @Tag("slow")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class LiquibaseTest {
 
   private static void update(DataSource source) throws Exception {

@@ -49,7 +49,7 @@ final class Alterations {
     return both.define(
         "alter table "
             + dice.maybe(10, "if exists ")
-            + dice.maybe(dice.postgres ? 10 : 0, "only ")
+            + dice.maybe(10, "only ")
             + table
             + " "
             + action);
@@ -61,7 +61,7 @@ final class Alterations {
 
   private void rename(Table table) {
     String target = dice.pick(schema.schemas);
-    if (dice.postgres && target != null && dice.percent(40)) {
+    if (target != null && dice.percent(40)) {
       if (alter(table, "set schema " + target)) {
         for (Column column :
             table.columns(
@@ -73,16 +73,14 @@ final class Alterations {
       return;
     }
     String name = schema.newName("t");
-    if (alter(table, "rename to " + dice.either(table.schema, "") + name)) {
+    if (alter(table, "rename to " + "" + name)) {
       table.name = name;
     }
   }
 
   private void rename(Table table, Column column) {
     String name = schema.newColumnName(table);
-    if (!dice.postgres && dice.percent(30)
-        ? alter(table, column, "rename to " + name)
-        : alter(table, "rename column " + column.name + " to " + name)) {
+    if (alter(table, "rename column " + column.name + " to " + name)) {
       column.name = name;
     }
   }
@@ -104,8 +102,7 @@ final class Alterations {
     }
     Tables.Definition added = tables.column(table);
     Column column = added.column();
-    int position =
-        dice.postgres || dice.percent(70) ? table.columns.size() : dice.below(table.columns.size());
+    int position = table.columns.size();
     String place =
         position == table.columns.size()
             ? ""
@@ -122,8 +119,7 @@ final class Alterations {
 
   private void dropColumn(Table table, Column column) {
     // With CASCADE, PostgreSQL would drop generated columns too.
-    boolean cascade =
-        dice.postgres && table.columns(each -> each.generated).isEmpty() && dice.percent(50);
+    boolean cascade = table.columns(each -> each.generated).isEmpty() && dice.percent(50);
     if (table.columns.size() < 3) {
       addColumn(table);
     } else if (alter(
@@ -159,21 +155,14 @@ final class Alterations {
           default -> column.open ? column.type : Type.TEXT;
         };
     String type =
-        target == Type.TEXT && dice.percent(50)
-            ? dice.oneOf("varchar(200)", dice.either("varchar", "text"))
-            : target.sql(dice);
+        target == Type.TEXT && dice.percent(50) ? dice.oneOf("varchar(200)", "text") : target.sql();
     String using =
         dice.maybe(
             column.open || column.generated ? 0 : 60,
             " using cast(" + column.name + " as " + type + ")");
-    if (alter(
-        table,
-        column,
-        dice.oneOf("set data type ", dice.either("set data type ", "type ")) + type + using)) {
+    if (alter(table, column, dice.oneOf("set data type ", "type ") + type + using)) {
       column.type = target;
       column.userType = null;
-      // On H2 the type of a view's column follows.
-      schema.views.removeIf(view -> !dice.postgres && view.sources().contains(table));
     }
   }
 
@@ -213,7 +202,7 @@ final class Alterations {
   private void addConstraint(Table table) {
     List<Column> columns = dice.some(keyCandidates(table), 2);
     Table parent = tables.parentFor(table);
-    String later = dice.maybe(15, dice.either(" nocheck", " not valid"));
+    String later = dice.maybe(15, " not valid");
     String constraint;
     if (columns.isEmpty() || dice.percent(35)) {
       String condition =
@@ -240,7 +229,7 @@ final class Alterations {
               + "("
               + Table.names(columns)
               + ")"
-              + dice.maybe(dice.postgres ? 20 : 0, " deferrable");
+              + dice.maybe(20, " deferrable");
     }
     String name = schema.newName("k");
     if (alter(table, "add constraint " + name + " " + constraint)) {
@@ -252,7 +241,7 @@ final class Alterations {
     String name = dice.pick(table.constraints);
     if (name == null) {
       addConstraint(table);
-    } else if (dice.postgres && dice.percent(30)) {
+    } else if (dice.percent(30)) {
       alter(
           table,
           dice.oneOf("validate constraint %s", "alter constraint %s deferrable").formatted(name));
@@ -265,9 +254,7 @@ final class Alterations {
     List<Column> columns = dice.some(keyCandidates(table), 2);
     if (table.primaryKey.isEmpty() && !columns.isEmpty()) {
       columns.forEach(column -> column.key = true);
-      columns.stream()
-          .filter(column -> !dice.postgres && !column.notNull)
-          .forEach(column -> changeNullability(table, column));
+      columns.stream().filter(column -> false).forEach(column -> changeNullability(table, column));
       if (alter(
           table,
           "add constraint "
@@ -278,20 +265,18 @@ final class Alterations {
         table.primaryKey.addAll(columns);
         columns.forEach(column -> column.notNull = true);
       }
-    } else if (dice.postgres && table.primaryKeyName == null) {
+    } else if (table.primaryKeyName == null) {
       addConstraint(table);
-    } else if (alter(
-        table,
-        dice.either("drop primary key", "drop constraint " + table.primaryKeyName + " cascade"))) {
+    } else if (alter(table, "drop constraint " + table.primaryKeyName + " cascade")) {
       table.primaryKey.clear();
     }
   }
 
   /** Forms that leave the model as it is, or nearly. */
   private void option(Table table, Column column) {
-    if (dice.postgres && column.generated) {
+    if (column.generated) {
       column.generated = !alter(table, column, "drop expression");
-    } else if (dice.postgres) {
+    } else {
       alter(
           table,
           dice.oneOf(
@@ -312,21 +297,6 @@ final class Alterations {
                   "alter column %s set storage plain",
                   "alter column %s set compression default",
                   "alter column %s set statistics 5, drop column if exists missing")
-              .formatted(column.name));
-    } else if (dice.percent(30)) {
-      if (alter(table, column, "set invisible")) {
-        both.run(Sql.query("select * from " + table).showing(table));
-        alter(table, column, "set visible");
-      }
-    } else {
-      alter(
-          table,
-          dice.oneOf(
-                  "set referential_integrity true check",
-                  "alter column %s selectivity 50",
-                  "alter column %s drop on update",
-                  "alter column %s drop default on null",
-                  "alter column %s set default on null")
               .formatted(column.name));
     }
   }
@@ -369,12 +339,8 @@ final class Alterations {
   /** The new counter starts above all values that the column may hold. */
   private void addCounter(Table table, Column column) {
     Counter counter = Counter.ofColumn("", schema.newStart(), dice.between(1, 3));
-    String action =
-        dice.either(
-            "set generated by default restart with %d set increment by %d"
-                .formatted(counter.start, counter.increment),
-            "add " + tables.identity(counter));
-    if (dice.percent(40) || !dice.postgres && table.hasIdentity()) {
+    String action = "add " + tables.identity(counter);
+    if (dice.percent(40)) {
       counter.owned = false;
       counter.name = schema.newName("s");
       if (!both.define(
@@ -384,9 +350,6 @@ final class Alterations {
       }
       schema.sequences.add(counter);
       action = "set default " + Sequences.nextValue(dice, counter);
-    } else if (!dice.postgres) {
-      // This form cannot set the value that TRUNCATE restarts with.
-      counter.start = 1;
     }
     if (alter(table, column, action)) {
       column.counter = counter;

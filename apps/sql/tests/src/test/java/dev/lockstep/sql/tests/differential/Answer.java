@@ -15,7 +15,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import org.h2.jdbc.JdbcConnection;
 import org.postgresql.util.PGobject;
 
 /**
@@ -27,25 +26,6 @@ import org.postgresql.util.PGobject;
 record Answer(
     String state, String message, long count, List<String> labels, List<List<Object>> rows) {
   static Answer of(Connection connection, Sql sql) {
-    try {
-      boolean changesInQuery = sql.kind == Sql.Kind.CHANGE && sql.text.startsWith("select");
-      if (!(changesInQuery && connection instanceof JdbcConnection && connection.getAutoCommit())) {
-        return execute(connection, sql);
-      }
-      // Plain H2 keeps the first rows of a FINAL TABLE (INSERT ...) that fails on a later one.
-      connection.setAutoCommit(false);
-      Answer answer = execute(connection, sql);
-      if (!answer.succeeded()) {
-        connection.rollback();
-      }
-      connection.setAutoCommit(true);
-      return answer;
-    } catch (SQLException e) {
-      return failed(e);
-    }
-  }
-
-  private static Answer execute(Connection connection, Sql sql) {
     boolean keys = sql.generatedKeys.length > 0;
     try {
       if (sql.parameters.isEmpty() && !keys) {

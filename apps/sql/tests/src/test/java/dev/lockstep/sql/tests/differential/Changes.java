@@ -65,18 +65,11 @@ final class Changes {
   private Sql returning(String change) {
     if (dice.percent(80)) {
       return Sql.change(change);
-    } else if (dice.postgres) {
-      return Sql.change(
-          dice.percent(75)
-              ? change + " returning *"
-              : "with changed as (" + change + " returning *) select * from changed");
     }
     return Sql.change(
-        "select * from "
-            + (change.startsWith("delete") ? "old" : "final")
-            + " table ("
-            + change
-            + ")");
+        dice.percent(75)
+            ? change + " returning *"
+            : "with changed as (" + change + " returning *) select * from changed");
   }
 
   private Expressions over(String prefix, Table table) {
@@ -154,10 +147,7 @@ final class Changes {
     if (dice.percent(3)) {
       run(table, returning(into + " default values"), true);
       return;
-    } else if (dice.postgres
-        && columns.size() == 1
-        && columns.get(0).type.isInteger()
-        && !columns.get(0).open) {
+    } else if (columns.size() == 1 && columns.get(0).type.isInteger() && !columns.get(0).open) {
       run(
           table,
           returning(
@@ -310,7 +300,7 @@ final class Changes {
                     + " t set "
                     + target.name
                     + " = "
-                    + (dice.postgres && dice.percent(70)
+                    + (dice.percent(70)
                         ? value + " from " + other + " s where " + match
                         : "(select %s from %s s where %s)".formatted(value, other, match)))
             .scanning(),
@@ -332,7 +322,7 @@ final class Changes {
                   "delete from "
                       + table
                       + " t"
-                      + (dice.postgres && dice.percent(50)
+                      + (dice.percent(50)
                           ? " using " + match
                           : " where exists (select 1 from " + match + ")"))
               .scanning(),
@@ -348,16 +338,14 @@ final class Changes {
   private void upsert(Table table) {
     Column key = table.simpleKey();
     List<Column> columns = insertedColumns(table);
-    if (key == null && !dice.postgres || key != null && !columns.contains(key)) {
+    if (key != null && !columns.contains(key)) {
       insert(table);
       return;
     }
-    String target = table + dice.either("", " as t") + " (" + Table.names(columns) + ")";
+    String target = table + " as t" + " (" + Table.names(columns) + ")";
     String values = " values " + rows(table, columns, true);
     Column changed = dice.pick(freeColumns(table));
-    if (!dice.postgres) {
-      run(table, Sql.change("merge into " + target + " key (" + key.name + ")" + values), false);
-    } else if (key == null || changed == null || dice.percent(30)) {
+    if (key == null || changed == null || dice.percent(30)) {
       run(table, returning("insert into " + target + values + " on conflict do nothing"), false);
     } else {
       run(

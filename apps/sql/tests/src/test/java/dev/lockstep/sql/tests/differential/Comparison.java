@@ -1,6 +1,5 @@
 package dev.lockstep.sql.tests.differential;
 
-import dev.lockstep.sql.server.engine.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
@@ -26,7 +25,7 @@ final class Comparison {
   private final Connection plain;
   private final Subject subject;
   private final Report report;
-  private final boolean postgres;
+
   private final List<String> script = new ArrayList<>();
   private final Deque<Savepoint[]> savepoints = new ArrayDeque<>();
   private final Set<Table> changedInTransaction = new LinkedHashSet<>();
@@ -38,11 +37,10 @@ final class Comparison {
 
   private Answer last = Answer.done(-1);
 
-  Comparison(Connection plain, Subject subject, Report report, Dialect dialect) {
+  Comparison(Connection plain, Subject subject, Report report) {
     this.plain = plain;
     this.subject = subject;
     this.report = report;
-    postgres = dialect == Dialect.POSTGRESQL;
   }
 
   /** Work on the two databases. */
@@ -101,15 +99,14 @@ final class Comparison {
     }
     if (last.refused()) {
       aborted = inTransaction;
-      if (postgres && sql.kind == Sql.Kind.DDL && plainRefuses(sql)) {
+      if (sql.kind == Sql.Kind.DDL && plainRefuses(sql)) {
         report.error(sql, last.state());
       } else {
         report.refused(sql, last);
       }
       return false;
     }
-    Answer expected =
-        !postgres && sql.kind == Sql.Kind.DDL ? PlainH2.define(plain, sql) : Answer.of(plain, sql);
+    Answer expected = Answer.of(plain, sql);
     boolean succeeded = last.succeeded() && expected.succeeded();
     aborted = inTransaction && !succeeded;
     Optional<String> difference = Oracle.difference(sql, expected, last);

@@ -1,6 +1,5 @@
 package dev.lockstep.sql.tests.differential;
 
-import dev.lockstep.sql.server.engine.Dialect;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -27,13 +26,12 @@ final class Dice {
     RACES
   }
 
-  final boolean postgres;
   private final SplittableRandom random;
   private final Set<Feature> features = EnumSet.noneOf(Feature.class);
 
-  Dice(long seed, Dialect dialect) {
+  Dice(long seed) {
     random = new SplittableRandom(seed);
-    postgres = dialect == Dialect.POSTGRESQL;
+
     for (Feature feature : Feature.values()) {
       if (percent(65)) {
         features.add(feature);
@@ -68,11 +66,6 @@ final class Dice {
 
   String maybe(int chance, String text) {
     return percent(chance) ? text : "";
-  }
-
-  /** The text for the engine in use. */
-  String either(String onH2, String onPostgres) {
-    return postgres ? onPostgres : onH2;
   }
 
   /** Between one and {@code most} of the choices, in a random order. */

@@ -2,9 +2,7 @@ package dev.lockstep.sql.tests.differential;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.Engine;
-import dev.lockstep.sql.server.engine.H2Engine;
 import dev.lockstep.sql.server.engine.PostgresEngine;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.IOException;
@@ -18,25 +16,19 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 
-/** Provides empty databases of one engine. PostgreSQL servers are started once and reused. */
+/** Provides empty databases. PostgreSQL servers are started once and reused. */
 final class Engines implements AutoCloseable {
-  private final Dialect dialect;
+
   private final Path folder;
   private final Map<Integer, PostgresServer> servers = new HashMap<>();
 
-  /** Skips the calling test if it needs PostgreSQL and that is not installed. */
-  Engines(Dialect dialect, Path folder) {
-    assumeTrue(
-        dialect == Dialect.H2 || PostgresServer.installed().isPresent(),
-        "PostgreSQL is not installed");
-    this.dialect = dialect;
+  /** Skips the calling test if PostgreSQL is not installed. */
+  Engines(Path folder) {
+    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
+
     this.folder = folder;
     // A long run that is interrupted must not leave servers behind.
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
-  }
-
-  Dialect dialect() {
-    return dialect;
   }
 
   /** A new folder for the files of a group. */
@@ -46,9 +38,6 @@ final class Engines implements AutoCloseable {
 
   /** The engine of a replica. Closing it leaves a PostgreSQL server running. */
   Engine forReplica(int replica) {
-    if (dialect == Dialect.H2) {
-      return H2Engine.inMemory("differential-" + UUID.randomUUID());
-    }
     // The owner of the database has the superuser's password.
     return new PostgresEngine(
         server(replica).address().replace("user=postgres", "user=lockstep"), null, null);
@@ -56,9 +45,6 @@ final class Engines implements AutoCloseable {
 
   /** Connects to an empty database through the engine's own driver. */
   Connection plain(String name) throws SQLException {
-    if (dialect == Dialect.H2) {
-      return DriverManager.getConnection("jdbc:h2:mem:" + UUID.randomUUID() + ";TIME ZONE=UTC");
-    }
     String address = server(0).address();
     try (Connection admin =
             DriverManager.getConnection(address.replace("/lockstep?", "/postgres?"));

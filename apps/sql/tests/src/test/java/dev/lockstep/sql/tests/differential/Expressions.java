@@ -144,21 +144,15 @@ final class Expressions {
               "current_timestamp",
               "now()",
               "localtimestamp(3)",
-              dice.either("localtimestamp", "timezone('utc', now())"));
+              "timezone('utc', now())");
       case TIMESTAMPTZ ->
           dice.oneOf(
               "current_timestamp",
               "now()",
               "current_timestamp(3)",
-              dice.either(
-                  "current_timestamp(9)",
-                  dice.oneOf(
-                      "transaction_timestamp()", "statement_timestamp()", "clock_timestamp()")));
-      case UUID ->
-          dice.either(
-              dice.oneOf("random_uuid()", "uuid()", "random_uuid(4)", "random_uuid(7)"),
-              "gen_random_uuid()");
-      case DOUBLE -> dice.either(dice.oneOf("rand()", "random()"), "random()");
+              dice.oneOf("transaction_timestamp()", "statement_timestamp()", "clock_timestamp()"));
+      case UUID -> "gen_random_uuid()";
+      case DOUBLE -> "random()";
       default -> null;
     };
   }

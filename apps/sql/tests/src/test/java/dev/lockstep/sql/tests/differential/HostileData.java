@@ -40,7 +40,7 @@ final class HostileData {
       create();
     } else if (dice.percent(30)) {
       store(dice.between(1, 3));
-    } else if (dice.postgres && dice.percent(12)) {
+    } else if (dice.percent(12)) {
       define();
     } else if (dice.percent(20)) {
       both.begin();
@@ -58,14 +58,12 @@ final class HostileData {
 
   private void create() {
     table = new Table("hostile");
-    if (dice.postgres) {
-      both.define("create domain moment as timestamptz");
-      both.define("create domain remark as text");
-      both.define("create type stamped as (at timestamptz, note text)");
-    }
+    both.define("create domain moment as timestamptz");
+    both.define("create domain remark as text");
+    both.define("create type stamped as (at timestamptz, note text)");
     both.define(
         "create table hostile (id int primary key, word varchar(200), words varchar(200) array, at timestamp with time zone, due date"
-            + dice.either(")", ", body jsonb, raw json, said remark, pair stamped, bytes bytea)"));
+            + ", body jsonb, raw json, said remark, pair stamped, bytes bytea)");
     schema.otherTables.add(table);
     for (int id = 1; id <= 3; id++) {
       both.run(Sql.change("insert into hostile (id) values (" + id + ")"));
@@ -76,12 +74,10 @@ final class HostileData {
   private void store(int id) {
     String word = dice.pick(WORDS);
     String sql = "update hostile set word = " + text(word) + ", words = array['" + word + "']";
-    if (dice.postgres) {
-      String json = "{\"pad\": \"" + "x".repeat(dice.below(100)) + "\", \"at\": \"" + word + "\"}";
-      sql +=
-          ", body = %s::jsonb, raw = '%s', said = %s, pair = row(null, '%s'), bytes = '%<s'"
-              .formatted(text(json), json.replace("now", "\\u006eow"), text(word), word);
-    }
+    String json = "{\"pad\": \"" + "x".repeat(dice.below(100)) + "\", \"at\": \"" + word + "\"}";
+    sql +=
+        ", body = %s::jsonb, raw = '%s', said = %s, pair = row(null, '%s'), bytes = '%<s'"
+            .formatted(text(json), json.replace("now", "\\u006eow"), text(word), word);
     both.run(Sql.change(sql + " where id = " + id));
   }
 
@@ -91,10 +87,6 @@ final class HostileData {
 
   /** An expression of a text type with one of the words. */
   private String source() {
-    if (!dice.postgres) {
-      return dice.oneOf(
-          "word", "words[1]", "trim(word)", "cast(" + text(dice.pick(WORDS)) + " as varchar(200))");
-    }
     return dice.oneOf(
         "word",
         "words[1]",
@@ -111,10 +103,7 @@ final class HostileData {
 
   /** An expression that reads a time from a text. */
   private String time() {
-    if (!dice.postgres) {
-      return "cast(%s as %s)"
-          .formatted(source(), dice.oneOf("date", "timestamp", "timestamp with time zone"));
-    } else if (dice.percent(15)) {
+    if (dice.percent(15)) {
       return dice.oneOf(
           "E'\\x6eow'",
           "U&'\\006eow'",

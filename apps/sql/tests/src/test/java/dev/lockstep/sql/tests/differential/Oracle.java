@@ -48,17 +48,10 @@ final class Oracle {
     } else {
       difference = rowDifference(sql, plain, tested);
     }
-    if (difference == null && !labels(plain).equals(labels(tested))) {
+    if (difference == null && !plain.labels().equals(tested.labels())) {
       difference = "wrong labels";
     }
     return Optional.ofNullable(difference);
-  }
-
-  /** H2 labels a subquery with its plan, in which the order of a join follows the statistics. */
-  private static List<String> labels(Answer answer) {
-    return answer.labels().stream()
-        .map(label -> label.contains("(SELECT\n") && label.contains(" JOIN ") ? "<plan>" : label)
-        .toList();
   }
 
   private static String outcome(Answer answer) {

@@ -2,7 +2,6 @@ package dev.lockstep.sql.tests.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.sql.server.engine.Dialect;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -12,12 +11,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** The comparison raises no false alarm, and notices wrong answers. */
 @Tag("slow")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class OracleTest {
   @TempDir Path folder;
 
@@ -25,11 +24,9 @@ class OracleTest {
   private record Plain(Connection connection) implements Subject {
     static Plain start(Engines engines) throws SQLException {
       Connection connection = engines.plain("second");
-      if (engines.dialect() == Dialect.POSTGRESQL) {
-        try (Statement statement = connection.createStatement()) {
-          statement.execute(
-              "SET enable_seqscan = off; SET enable_hashjoin = off; SET enable_hashagg = off");
-        }
+      try (Statement statement = connection.createStatement()) {
+        statement.execute(
+            "SET enable_seqscan = off; SET enable_hashjoin = off; SET enable_hashagg = off");
       }
       return new Plain(connection);
     }
@@ -52,10 +49,9 @@ class OracleTest {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource("dev.lockstep.sql.tests.differential.Settings#dialects")
-  void twoPlainDatabasesAgree(Dialect dialect) throws SQLException {
-    try (Engines engines = new Engines(dialect, folder)) {
+  @Test
+  void twoPlainDatabasesAgree() throws SQLException {
+    try (Engines engines = new Engines(folder)) {
       Report report = Workload.run(engines, Plain::start, Settings.fromProperties(5_000, 200));
       System.out.println(report);
       assertThat(report.failureKinds()).isEmpty();

@@ -50,7 +50,7 @@ final class OtherObjects {
       columns.forEach(column -> column.key |= unique);
       String first = columns.get(0).name;
       String keys =
-          !dice.postgres || unique || dice.percent(60)
+          unique || dice.percent(60)
               ? "(" + Table.names(columns) + dice.maybe(30, " desc") + ")"
               : dice.oneOf(
                       "using hash (%s)",
@@ -60,7 +60,7 @@ final class OtherObjects {
           "create "
               + (unique ? "unique " : "")
               + "index "
-              + dice.either(table.schema, "")
+              + ""
               + name
               + " on "
               + table
@@ -152,7 +152,7 @@ final class OtherObjects {
       createType();
       return;
     }
-    String kind = dice.postgres && !type.labels.isEmpty() ? "type " : "domain ";
+    String kind = !type.labels.isEmpty() ? "type " : "domain ";
     String name = schema.newName("d");
     if (dice.percent(15)) {
       if (both.define("drop " + kind + type.name + " restrict")) {
@@ -164,7 +164,7 @@ final class OtherObjects {
       }
     } else if (type.labels.isEmpty()) {
       alterDomain(type, name);
-    } else if (dice.postgres) {
+    } else {
       alterEnum(type, "label " + Schema.unquoted(name).replaceAll("\\D", ""));
     }
   }
@@ -180,12 +180,7 @@ final class OtherObjects {
     if (dice.percent(50)) {
       type.labels.addAll(
           List.of("sad", "ok", dice.has(Dice.Feature.AWKWARD_TEXTS) ? "today" : "happy"));
-      definition =
-          dice.either("domain ", "type ")
-              + type.name
-              + " as enum ('"
-              + String.join("', '", type.labels)
-              + "')";
+      definition = "type " + type.name + " as enum ('" + String.join("', '", type.labels) + "')";
     }
     if (both.define("create " + definition)) {
       schema.types.add(type);
@@ -197,11 +192,7 @@ final class OtherObjects {
     String constraint = dice.pick(type.constraints);
     if (dice.percent(40)) {
       both.define(
-          alter
-              + dice.oneOf(
-                  " set default " + dice.below(9),
-                  " drop default",
-                  dice.either(" drop on update", " drop not null")));
+          alter + dice.oneOf(" set default " + dice.below(9), " drop default", " drop not null"));
     } else if (constraint != null) {
       boolean rename = dice.percent(40);
       if (both.define(

@@ -33,7 +33,6 @@ final class PhysicalOrder {
       column.open = true;
       table.columns.add(column);
     }
-    // H2 stores rows by an integer key, but in the order of insertion with any other or none.
     String key = dice.oneOf("int primary key", "numeric(5) primary key", "int");
     if (!schema.orderTables.isEmpty()
         || !both.define(
@@ -69,10 +68,7 @@ final class PhysicalOrder {
     String text =
         switch (dice.below(9)) {
           case 0, 1 -> "update @ set pos = pos " + dice.oneOf("+", "+", "-") + " 1";
-          case 2, 3 ->
-              dice.either(
-                  "update @ set val = val + 1 fetch first 2 rows only",
-                  "update @ t set val = s.id from @ s where s.grp = t.grp");
+          case 2, 3 -> "update @ t set val = s.id from @ s where s.grp = t.grp";
           case 4 ->
               dice.oneOf(
                   "update @ set val = val + 1 where id in (select id from @ limit 2)",
@@ -83,12 +79,10 @@ final class PhysicalOrder {
                   + " as varchar(200)) where id = 2";
           case 6 ->
               "update @ set txt = cast((select sum(cast(case id when 1 then 1e16 when 2 then -1e16 else 1 end as "
-                  + dice.either("real", "double precision")
+                  + "double precision"
                   + ")) from @) as varchar(200)) where id = 3";
           case 7 ->
-              dice.either(
-                  "update @ set val = rownum()",
-                  "update @ t set val = n from (select id, row_number() over () n from @) s where s.id = t.id");
+              "update @ t set val = n from (select id, row_number() over () n from @) s where s.id = t.id";
           default -> "update @ set val = val + 1 where id = " + dice.between(1, 6);
         };
     both.run(Sql.change(text.replace("@", table.toString())).mayFailWith("23505"));

@@ -76,16 +76,13 @@ final class Queries {
         switch (dice.below(8)) {
           case 0 -> dice.oneOf(" cross join ", ", ") + right.sql;
           case 1 ->
-              (dice.postgres && on.contains("b.") ? dice.oneOf(" right", " full") : " right")
+              (on.contains("b.") ? dice.oneOf(" right", " full") : " right")
                   + " join "
                   + right.sql
                   + " on "
                   + on;
           case 2 ->
-              dice.postgres
-                  ? " left join lateral (select b.* from %s where %s) b on true"
-                      .formatted(right.sql, on)
-                  : " inner join " + right.sql + " on " + on;
+              " left join lateral (select b.* from %s where %s) b on true".formatted(right.sql, on);
           default -> dice.oneOf(" join ", " left join ") + right.sql + " on " + on;
         };
     return new From(
@@ -145,12 +142,7 @@ final class Queries {
         switch (dice.below(7)) {
           case 0 -> Sql.query(query + limit()).anyRows();
           case 1 ->
-              Sql.query(
-                  query
-                      + dice.oneOf(
-                          " for update",
-                          " for update nowait",
-                          dice.either(" for update", " for share")));
+              Sql.query(query + dice.oneOf(" for update", " for update nowait", " for share"));
           case 2 -> Sql.query("table " + table);
           case 3, 4 ->
               key == null
@@ -200,8 +192,6 @@ final class Queries {
                   .formatted(key.name, key.name, rest, key.name))
           .sorted(1)
           .anyRows();
-    } else if (!dice.postgres && dice.percent(4)) {
-      return Sql.query("select top 2 " + rest).anyRows();
     }
     return ordered("select " + dice.oneOf("", "", "", "distinct ", "all ") + rest, columns);
   }
@@ -235,7 +225,7 @@ final class Queries {
     }
     String key = dice.percent(70) ? column.name : "(" + values.predicate(0) + ")";
     String groups =
-        dice.postgres && dice.percent(20)
+        dice.percent(20)
             ? dice.oneOf("rollup (%s)", "cube (%s)", "grouping sets ((%s), ())").formatted(key)
             : key;
     return ordered(
@@ -256,11 +246,7 @@ final class Queries {
     String call =
         switch (dice.below(4)) {
           case 0 -> "array_agg(%s order by %<s + 0)".formatted(number);
-          case 1 ->
-              dice.either(
-                      "listagg(%s, ',') within group (order by %<s || '')",
-                      "string_agg(%s, ',' order by %<s || '')")
-                  .formatted(text);
+          case 1 -> "string_agg(%s, ',' order by %<s || '')".formatted(text);
           case 2 -> "percentile_disc(0.5) within group (order by %s + 0)".formatted(number);
           default -> "cardinality(array_agg(" + number + "))";
         };
@@ -305,9 +291,7 @@ final class Queries {
                 from.sql,
                 where(values),
                 named ? " window win as (" + window + ")" : "",
-                dice.maybe(
-                    dice.postgres ? 0 : 20,
-                    " qualify rank() over (order by " + key.name + ") < 3")),
+                dice.maybe(0, " qualify rank() over (order by " + key.name + ") < 3")),
         3);
   }
 
@@ -315,8 +299,7 @@ final class Queries {
     From other = relation("c");
     Expressions others = new Expressions(dice, other.scope, true);
     Type type = Type.common(dice);
-    String operator =
-        dice.oneOf("union", "union all", "intersect", "except", dice.either("union", "except all"));
+    String operator = dice.oneOf("union", "union all", "intersect", "except", "except all");
     return ordered(
         dice.oneOf(
                 "select %s from %s%s %s select %s from %s%s",
@@ -342,7 +325,7 @@ final class Queries {
     return ordered(
         "with q (x) as %s(select %s from %s%s) select x, count(*) from q group by x"
             .formatted(
-                dice.maybe(dice.postgres ? 30 : 0, "materialized "),
+                dice.maybe(30, "materialized "),
                 values.of(Type.common(dice), 1),
                 from.sql,
                 where(values)),
@@ -403,10 +386,7 @@ final class Queries {
       return Sql.query(
           switch (dice.below(4)) {
             case 0 -> "select " + value + " from " + dice.pick(schema.tables);
-            case 1 ->
-                dice.either(
-                        "select x, %s from system_range(1, 3)", "select generate_series(1, 3), %s")
-                    .formatted(value);
+            case 1 -> "select generate_series(1, 3), %s".formatted(value);
             default -> "select " + value;
           });
     }
@@ -421,10 +401,7 @@ final class Queries {
                   "select * from missing",
                   "select missing_function(1)",
                   "select missing_column");
-          case 2 ->
-              dice.either(
-                  "select * from unnest(array[3, 1, 2]) with ordinality",
-                  "select array[[1, 2], [3, 4]], x from generate_series(1, 3) x");
+          case 2 -> "select array[[1, 2], [3, 4]], x from generate_series(1, 3) x";
           case 3 -> "/* a; comment */ select 1 as \"now()\" -- and 'another";
           default -> "select " + Type.any(dice).literal(dice) + ", " + Type.any(dice).literal(dice);
         });

@@ -179,7 +179,7 @@ final class Races {
             + dice.oneOf("id", "code")
             + ")"
             + action
-            + dice.either("", dice.maybe(25, " deferrable initially deferred"))
+            + dice.maybe(25, " deferrable initially deferred")
             + ")");
     both.define("create table seat (id int primary key, owner int)");
     both.run(Sql.change("insert into owner values (7, 7, 0), (8, 8, 0)"));
@@ -198,8 +198,7 @@ final class Races {
     String lock =
         dice.oneOf(
             "select id from owner where id = %d for update",
-            "select id from owner where code = %d for "
-                + dice.either("update", mayShare ? "share" : "no key update"),
+            "select id from owner where code = %d for " + (mayShare ? "share" : "no key update"),
             "select id from owner where id >= %d order by id limit 1 for update",
             "select a.id from owner a join owner b on a.id = b.code where b.id = %d for update",
             "select * from (select id from owner where id = %d for update) o",

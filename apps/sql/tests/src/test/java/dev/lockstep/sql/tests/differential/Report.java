@@ -1,6 +1,5 @@
 package dev.lockstep.sql.tests.differential;
 
-import dev.lockstep.sql.server.engine.Dialect;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,7 +18,6 @@ final class Report {
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final Path SCRIPTS = Path.of("target", "differential").toAbsolutePath();
 
-  private final Dialect dialect;
   private final Settings settings;
   private final long began = System.nanoTime();
   private final Map<String, Integer> refusals = new TreeMap<>();
@@ -32,8 +30,8 @@ final class Report {
   private long seed;
   private int statements;
 
-  Report(Dialect dialect, Settings settings) {
-    this.dialect = dialect;
+  Report(Settings settings) {
+
     this.settings = settings;
   }
 
@@ -91,11 +89,7 @@ final class Report {
   /** Saves the script of the first failure of each kind. Ends the run unless it keeps going. */
   void failed(Failure failure, List<String> script) {
     if (failures.merge(failure.kind(), 1, Integer::sum) == 1) {
-      Path file =
-          SCRIPTS.resolve(
-              "%s-seed-%d-line-%d.sql"
-                  .formatted(dialect, seed, script.size())
-                  .toLowerCase(Locale.ROOT));
+      Path file = SCRIPTS.resolve("seed-%d-line-%d.sql".formatted(seed, script.size()));
       try {
         Files.createDirectories(SCRIPTS);
         Files.write(file, script);
@@ -103,9 +97,8 @@ final class Report {
         throw new UncheckedIOException(e);
       }
       String text =
-          "%s seed %d: %s%n  script: %s%n  again:  %s"
-              .formatted(
-                  dialect, seed, failure.getMessage(), file, settings.toRepeat(dialect, seed));
+          "seed %d: %s%n  script: %s%n  again:  %s"
+              .formatted(seed, failure.getMessage(), file, settings.toRepeat(seed));
       failureExamples.put(failure.kind(), "seed " + seed + ", " + file.getFileName());
       System.out.println("FAILURE " + text);
       if (!settings.keepGoing()) {
@@ -138,8 +131,7 @@ final class Report {
   private String progress() {
     return String.format(
         Locale.ROOT,
-        "%s: %d of %d statements in %d s, seed %d, %.1f%% refused, %.1f%% errors on both sides, %d failures",
-        dialect,
+        "%d of %d statements in %d s, seed %d, %.1f%% refused, %.1f%% errors on both sides, %d failures",
         statements,
         settings.statements(),
         TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began),

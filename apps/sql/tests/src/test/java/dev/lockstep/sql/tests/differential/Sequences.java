@@ -15,9 +15,7 @@ final class Sequences {
   }
 
   static String nextValue(Dice dice, Counter sequence) {
-    return dice.postgres
-        ? "nextval(" + nameAsText(sequence) + ")"
-        : "next value for " + sequence.name;
+    return "nextval(" + nameAsText(sequence) + ")";
   }
 
   private static String nameAsText(Counter sequence) {
@@ -35,26 +33,18 @@ final class Sequences {
             ? "nextval(" + nameAsText(sequence) + ")"
             : nextValue(dice, sequence);
     int form = dice.below(6);
-    String label = form == 0 && dice.postgres ? "nextval" : "n";
+    String label = form == 0 ? "nextval" : "n";
     Sql sql =
         Sql.query(
                 switch (form) {
-                  case 0 -> "select " + call + dice.either(" as n", "");
-                  case 1 ->
-                      "select "
-                          + call
-                          + " as n from "
-                          + dice.either("system_range(1, 3)", "generate_series(1, 3)");
-                  case 2 ->
-                      dice.either(
-                              "select x, %s as n from unnest(array[1, 2, 3]) u (x)",
-                              "select generate_series(1, 3), %s as n")
-                          .formatted(call);
+                  case 0 -> "select " + call + "";
+                  case 1 -> "select " + call + " as n from " + "generate_series(1, 3)";
+                  case 2 -> "select generate_series(1, 3), %s as n".formatted(call);
                   default -> "select " + call + " as n";
                 })
             .open(label);
     if (sequence.mayRunOut(form == 1 || form == 2 ? 3 : 1)) {
-      sql.mayFailWith(dice.either("90006", "2200H"));
+      sql.mayFailWith("2200H");
     }
     both.run(sql);
     Answer answer = both.last();
@@ -114,7 +104,7 @@ final class Sequences {
             + " increment by "
             + sequence.increment
             + options
-            + dice.maybe(15, " cache " + dice.either("2", "1")))) {
+            + dice.maybe(15, " cache " + "1"))) {
       schema.sequences.add(sequence);
     }
   }
@@ -175,10 +165,6 @@ final class Sequences {
   }
 
   private void setValue(Counter sequence) {
-    if (!dice.postgres) {
-      restart(sequence);
-      return;
-    }
     long value = newPosition(sequence);
     String called = dice.oneOf("", ", true", ", false");
     if (both.run(
@@ -191,7 +177,7 @@ final class Sequences {
     String name = schema.newName("s");
     String bare = Schema.withoutSchema(sequence.name);
     String target = dice.pick(schema.schemas);
-    if (!dice.postgres || !dice.has(Dice.Feature.RENAMES)) {
+    if (!dice.has(Dice.Feature.RENAMES)) {
       if (!isBounded(sequence)) {
         both.define(
             "alter sequence "

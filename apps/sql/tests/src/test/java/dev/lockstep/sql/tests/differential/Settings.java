@@ -1,8 +1,5 @@
 package dev.lockstep.sql.tests.differential;
 
-import dev.lockstep.sql.server.engine.Dialect;
-import java.util.List;
-
 /**
  * The parameters of a run. Each is a system property with the prefix {@code differential.}.
  *
@@ -32,25 +29,11 @@ record Settings(
         !property("keep-going", false).equals("false"));
   }
 
-  /** The engines that {@code differential.engine} names: h2, postgres or, by default, both. */
-  static List<Dialect> dialects() {
-    String name = property("engine", "both");
-    return switch (name) {
-      case "h2" -> List.of(Dialect.H2);
-      case "postgres" -> List.of(Dialect.POSTGRESQL);
-      case "both" -> List.of(Dialect.H2, Dialect.POSTGRESQL);
-      default ->
-          throw new IllegalArgumentException(
-              "differential.engine is " + name + " but must be h2, postgres or both");
-    };
-  }
-
   /** The properties that run one seed of this run again. */
-  String toRepeat(Dialect dialect, long ofSeed) {
-    return ("-Ddifferential.engine=%s -Ddifferential.seed=%d -Ddifferential.statements=%d"
+  String toRepeat(long ofSeed) {
+    return ("-Ddifferential.seed=%d -Ddifferential.statements=%d"
             + " -Ddifferential.per-seed=%d -Ddifferential.restart-every=%d%s")
         .formatted(
-            dialect == Dialect.H2 ? "h2" : "postgres",
             ofSeed,
             statementsPerSeed,
             statementsPerSeed,

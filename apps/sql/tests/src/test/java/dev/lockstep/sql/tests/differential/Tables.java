@@ -106,7 +106,7 @@ final class Tables {
       return timeOrRandom(column, Type.UUID);
     }
     column.type = dice.pick(List.of(Type.INT, Type.INT, Type.INT, Type.BIGINT, Type.TEXT));
-    return new Definition(column, column.name + " " + column.type.sql(dice));
+    return new Definition(column, column.name + " " + column.type.sql());
   }
 
   /** A new column for a table, which is not yet added to the model. */
@@ -123,15 +123,13 @@ final class Tables {
     } else if (choice >= 22 && choice < 37 && parent != null) {
       column.type = parent.simpleKey().type;
       return new Definition(
-          column,
-          column.name + " " + column.type.sql(dice) + " " + reference(table, column, parent));
+          column, column.name + " " + column.type.sql() + " " + reference(table, column, parent));
     } else if (choice >= 37 && choice < 41 && base != null) {
       column.type = Type.INT;
       column.generated = true;
       return new Definition(
           column,
-          "%s int generated always as (%s + 1)%s"
-              .formatted(column.name, base.name, dice.either("", " stored")));
+          "%s int generated always as (%s + 1)%s".formatted(column.name, base.name, " stored"));
     } else if (choice >= 41 && choice < 55 && !schema.types.isEmpty()) {
       column.userType = dice.pick(schema.types);
       column.type = column.userType.labels.isEmpty() ? Type.INT : Type.ENUM;
@@ -147,7 +145,7 @@ final class Tables {
         column,
         column.name
             + " "
-            + column.type.sql(dice)
+            + column.type.sql()
             + (column.hasDefault ? " default " + column.type.literal(dice) : "")
             + (column.notNull ? " not null" : "")
             + (column.key ? " unique" : "")
@@ -183,7 +181,7 @@ final class Tables {
             " on delete restrict",
             " on delete set default")
         + dice.oneOf("", " on update cascade", " on update set null")
-        + dice.maybe(dice.postgres ? 15 : 0, " deferrable initially deferred");
+        + dice.maybe(15, " deferrable initially deferred");
   }
 
   private Definition timeOrRandom(Column column, Type type) {
@@ -195,10 +193,10 @@ final class Tables {
         column,
         column.name
             + " "
-            + type.sql(dice)
+            + type.sql()
             + " default "
             + value
-            + dice.maybe(!dice.postgres && type == Type.TIMESTAMP ? 20 : 0, " on update " + value));
+            + dice.maybe(0, " on update " + value));
   }
 
   /**
@@ -209,8 +207,7 @@ final class Tables {
     column.open = true;
     column.notNull = true;
     column.hasDefault = true;
-    String start = column.name + " " + column.type.sql(dice);
-    // H2 takes one value of a sequence for each row, and allows one identity column in a table.
+    String start = column.name + " " + column.type.sql();
     Counter shared =
         dice.pick(
             schema.sequences.stream()
@@ -223,7 +220,7 @@ final class Tables {
     if (shared != null && dice.percent(50)) {
       column.counter = shared;
       return new Definition(column, start + " default " + Sequences.nextValue(dice, shared));
-    } else if (dice.percent(12) || !dice.postgres && table.hasIdentity()) {
+    } else if (dice.percent(12)) {
       // ALTER TABLE may give it a counter later.
       column.hasDefault = false;
       return new Definition(column, start + " not null");
@@ -233,12 +230,9 @@ final class Tables {
               + (Schema.unquoted(table.name) + "_" + Schema.unquoted(column.name))
                   .replace("\"", "\"\"")
               + "_seq\"";
-      column.counter = Counter.ofColumn(dice.either("", table.schema + sequence), 1, 1);
+      column.counter = Counter.ofColumn(table.schema + sequence, 1, 1);
       return new Definition(
-          column,
-          dice.either(
-              start + " auto_increment",
-              column.name + (column.type == Type.INT ? " serial" : " bigserial")));
+          column, (column.name + (column.type == Type.INT ? " serial" : " bigserial")));
     }
     column.counter =
         dice.percent(60)
@@ -265,12 +259,7 @@ final class Tables {
   }
 
   void truncate(Table table) {
-    String option =
-        dice.oneOf(
-            "",
-            " restart identity",
-            " restart identity",
-            dice.either(" continue identity", " cascade"));
+    String option = dice.oneOf("", " restart identity", " restart identity", " cascade");
     if (both.define("truncate table " + table + option) && option.contains("restart")) {
       table
           .columns(column -> column.counter != null && column.counter.owned)

@@ -9,20 +9,20 @@ import java.util.List;
 
 /** The types of columns and their literals. {@link Oracle} relies on the ranges of the literals. */
 enum Type {
-  INT("int", "int"),
-  BIGINT("bigint", "bigint"),
-  DECIMAL("numeric(14, 2)", "numeric(14, 2)"),
-  TEXT("varchar(60)", "varchar(60)"),
-  BOOLEAN("boolean", "boolean"),
-  DATE("date", "date"),
-  TIMESTAMP("timestamp", "timestamp"),
-  DOUBLE("double precision", "double precision"),
-  TIMESTAMPTZ("timestamp with time zone", "timestamptz"),
-  UUID("uuid", "uuid"),
-  BYTES("varbinary(20)", "bytea"),
-  JSON("json", "json"),
-  ARRAY("int array", "int[]"),
-  ENUM("", "");
+  INT("int"),
+  BIGINT("bigint"),
+  DECIMAL("numeric(14, 2)"),
+  TEXT("varchar(60)"),
+  BOOLEAN("boolean"),
+  DATE("date"),
+  TIMESTAMP("timestamp"),
+  DOUBLE("double precision"),
+  TIMESTAMPTZ("timestamptz"),
+  UUID("uuid"),
+  BYTES("bytea"),
+  JSON("json"),
+  ARRAY("int[]"),
+  ENUM("");
 
   private static final List<Type> COMMON =
       List.of(INT, INT, INT, BIGINT, DECIMAL, TEXT, TEXT, TEXT, BOOLEAN, DATE, TIMESTAMP);
@@ -51,12 +51,10 @@ enum Type {
           "{d x}",
           " ");
 
-  private final String onH2;
-  private final String onPostgres;
+  private final String name;
 
-  Type(String onH2, String onPostgres) {
-    this.onH2 = onH2;
-    this.onPostgres = onPostgres;
+  Type(String name) {
+    this.name = name;
   }
 
   static Type common(Dice dice) {
@@ -67,15 +65,15 @@ enum Type {
     return dice.pick(dice.has(Dice.Feature.RARE_TYPES) && dice.percent(30) ? RARE : COMMON);
   }
 
-  String sql(Dice dice) {
-    return dice.either(onH2, onPostgres);
+  String sql() {
+    return name;
   }
 
   boolean isInteger() {
     return this == INT || this == BIGINT;
   }
 
-  /** Whether both engines can sort and group it, and compare it with a literal of the type. */
+  /** Whether the engine can sort and group it, and compare it with a literal of the type. */
   boolean isOrdered() {
     return this != JSON && this != ARRAY && this != ENUM;
   }
@@ -102,15 +100,13 @@ enum Type {
               + dice.oneOf(" 12:00:00+00:00'", " 01:15:00+05:30'");
       case UUID ->
           "cast('00000000-0000-0000-%04x-000000000001' as uuid)".formatted(dice.below(16) << 12);
-      case BYTES ->
-          dice.either("X'%s'", "cast('\\x%s' as bytea)")
-              .formatted(dice.oneOf("", "00", "ff01", "275c"));
+      case BYTES -> "cast('\\x%s' as bytea)".formatted(dice.oneOf("", "00", "ff01", "275c"));
       case JSON ->
-          dice.either("json '%s'", "cast('%s' as json)")
+          "cast('%s' as json)"
               .formatted(dice.oneOf("{\"b\": 1, \"a\": [2]}", "[]", "null", "\"now\"", "1.50"));
       case ARRAY ->
           dice.oneOf(
-              "array[1, 2]", "array[3]", "array[2, null, 1]", "cast(array[] as " + sql(dice) + ")");
+              "array[1, 2]", "array[3]", "array[2, null, 1]", "cast(array[] as " + sql() + ")");
       case ENUM -> throw new IllegalStateException("the labels belong to the column's type");
     };
   }

@@ -57,14 +57,14 @@ final class Workload {
 
   /** Runs one seed after another until the settings' number of statements is reached. */
   static Report run(Engines engines, Subjects subjects, Settings settings) throws SQLException {
-    Report report = new Report(engines.dialect(), settings);
+    Report report = new Report(settings);
     for (long seed = settings.seed(); report.statements() < settings.statements(); seed++) {
       report.beginSeed(seed);
       int end = Math.min(settings.statements(), report.statements() + settings.statementsPerSeed());
       try (Connection plain = engines.plain("plain");
           Subject subject = subjects.start(engines)) {
-        Comparison both = new Comparison(plain, subject, report, engines.dialect());
-        Workload workload = new Workload(new Dice(seed, engines.dialect()), both);
+        Comparison both = new Comparison(plain, subject, report);
+        Workload workload = new Workload(new Dice(seed), both);
         both.reportingFailures(() -> workload.runUntil(end, report, settings.restartEvery()));
       }
     }
@@ -109,10 +109,7 @@ final class Workload {
       both.verify();
     } else if (choice >= 181 && choice < 261 && dice.has(Dice.Feature.HOSTILE_DATA)) {
       hostileData.next();
-    } else if (choice >= 261
-        && choice < 311
-        && dice.has(Dice.Feature.PARTITIONS)
-        && dice.postgres) {
+    } else if (choice >= 261 && choice < 311 && dice.has(Dice.Feature.PARTITIONS)) {
       partitions.next();
     } else if (choice >= 311 && choice < 341 && dice.has(Dice.Feature.RACES)) {
       races.next();

@@ -25,11 +25,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that were written for PostgreSQL do on the front what they do on a plain server. */
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class ApplicationsTest {
   private static final int REPLICAS = 4;
   private static final int JOBS = Integer.getInteger("queues.jobs", 1000);

@@ -25,12 +25,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A transaction whose locks are gone commits nothing that depends on them. */
 @Timeout(60)
 @Tag("integration")
 @NullMarked
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class LostLocksTest {
   @TempDir static Path folder;
   private static Front group;

@@ -22,6 +22,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dschedules.seed} choose others.
  */
 @Timeout(value = 4, unit = TimeUnit.HOURS)
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class SchedulesTest {
   private static final int REPLICAS = 4;
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +36,7 @@ import org.postgresql.PGNotification;
 /** Locks, sequences and notifications behave through the front as they do in PostgreSQL. */
 @Timeout(60)
 @Tag("integration")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class SessionFeaturesTest {
   private static final String NEXT =
       "INSERT INTO counter VALUES (%d, 1) ON CONFLICT (id) DO UPDATE SET n = counter.n + 1 RETURNING n";

@@ -1,0 +1,86 @@
+package dev.lockstep.sql.reader.release6.message;
+
+import dev.lockstep.services.command.ByteReader;
+import dev.lockstep.services.command.ByteWriter;
+import dev.lockstep.services.command.RefusedException;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/** Encodes the steps and results that version 2 of the SQL rules added. */
+@NullMarked
+final class CheckedCodec {
+  static final int CHECKED_STEP = 32;
+  static final int NEEDS_RANGES = 32;
+  static final int WROTE = 33;
+
+  private CheckedCodec() {}
+
+  static void write(ByteWriter out, SqlStep.Checked checked) {
+    out.flag(checked.step() instanceof SqlStep.Batch);
+    if (checked.step() instanceof SqlStep.Execute execute) {
+      MessageCodec.writeStatement(out, execute.statement());
+      MessageCodec.writeIds(out, execute.ids());
+    } else {
+      MessageCodec.writeBatch(out, (SqlStep.Batch) checked.step());
+    }
+    writeRest(out, checked);
+  }
+
+  /** All but the step inside. */
+  static void writeRest(ByteWriter out, SqlStep.Checked checked) {
+    out.i64(checked.clockMicros()).i32(checked.rowBytesMax());
+    MessageCodec.writeList(
+        out,
+        checked.ranges(),
+        (to, range) -> to.text(range.source()).i64(range.first()).i32(range.count()));
+  }
+
+  static SqlStep.Checked readStep(ByteReader in) throws RefusedException {
+    SqlStep step =
+        in.flag()
+            ? MessageCodec.readBatch(in)
+            : new SqlStep.Execute(MessageCodec.readStatement(in), MessageCodec.readIds(in));
+    return readRest(in, step);
+  }
+
+  static SqlStep.Checked readRest(ByteReader in, SqlStep step) throws RefusedException {
+    if (!(step instanceof SqlStep.Execute || step instanceof SqlStep.Batch)) {
+      throw ValueCodec.malformed("Only statements and batches are checked");
+    }
+    return new SqlStep.Checked(
+        step,
+        in.i64(),
+        in.i32(),
+        MessageCodec.readList(
+            in, 16, from -> new DrawnRange(MessageCodec.name(from), from.i64(), from.i32())));
+  }
+
+  static void write(ByteWriter out, StepResult.NeedsRanges needs) {
+    out.u8(NEEDS_RANGES).i32(needs.counts().size());
+    needs.counts().forEach((source, count) -> out.text(source).i32(count));
+  }
+
+  static void write(ByteWriter out, StepResult.Wrote wrote) {
+    MessageCodec.writeStepResult(out.u8(WROTE), wrote.result());
+    out.bytes(wrote.digest()).u8(wrote.carry().ordinal()).bytes(wrote.rows());
+  }
+
+  static void write(ByteWriter out, Map<Integer, WrittenRows> written) {
+    out.i32(written.size());
+    new TreeMap<>(written)
+        .forEach((claim, rows) -> out.i32(claim).bytes(rows.resultHash()).bytes(rows.rows()));
+  }
+
+  static Map<Integer, WrittenRows> readWritten(ByteReader in) throws RefusedException {
+    Map<Integer, WrittenRows> written = new TreeMap<>();
+    for (int i = in.count(12); i > 0; i--) {
+      written.put(
+          in.i32(), new WrittenRows(in.bytes(ResultHash.BYTES), in.bytes(Integer.MAX_VALUE)));
+    }
+    if (written.isEmpty()) {
+      throw ValueCodec.malformed("A commit with rows has none");
+    }
+    return written;
+  }
+}

@@ -1,0 +1,519 @@
+package dev.lockstep.sql.reader.release6.message;
+
+import dev.lockstep.services.command.ByteReader;
+import dev.lockstep.services.command.ByteWriter;
+import dev.lockstep.services.command.RefusedException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What the group orders. A transaction is named by its client and a number that the client drew at
+ * random, so that programs which share an identity do not meet.
+ */
+public sealed interface SqlCommand {
+  /** Names the service and the version of its commands. */
+  int FORMAT = 0x51;
+
+  /** Fixes the snapshot of a transaction that may change something. */
+  record Begin(long transaction, String schema) implements SqlCommand {}
+
+  /**
+   * Ends a transaction: every replica does the steps on the transaction's snapshot, and it is
+   * committed if they come to what the client was shown.
+   *
+   * @param vouchers of f+1 replicas that they have done these steps, by replica: signatures over
+   *     {@link SqlVoucher#statement}. Needed only for steps that may take long or carry rows
+   * @param written rows that take the place of steps, by the index of their claim
+   */
+  record Commit(
+      long transaction,
+      List<Claim> claims,
+      Map<Integer, byte[]> vouchers,
+      Map<Integer, WrittenRows> written)
+      implements SqlCommand {
+    /** Without written rows. */
+    public Commit(long transaction, List<Claim> claims, Map<Integer, byte[]> vouchers) {
+      this(transaction, claims, vouchers, Map.of());
+    }
+
+    public Commit {
+      claims = List.copyOf(claims);
+      vouchers = Map.copyOf(vouchers);
+      written = Map.copyOf(written);
+    }
+  }
+
+  /**
+   * A step and what the client saw of it.
+   *
+   * @param hash {@link ResultHash} of the result
+   */
+  record Claim(SqlStep step, byte[] hash) {}
+
+  /** Ends a transaction without effect. */
+  record Rollback(long transaction) implements SqlCommand {}
+
+  /** A transaction of one step that is executed where it is ordered, by all replicas. */
+  record ExecuteNow(String schema, SqlStep step) implements SqlCommand {}
+
+  /** Takes values of a sequence or an identity column out of circulation. */
+  record Reserve(String source, int count) implements SqlCommand {}
+
+  /** Asks for another master than that of an epoch. */
+  record Suspect(long epoch) implements SqlCommand {}
+
+  /** Fixes the snapshot of a transaction that only reads. Usually not ordered. */
+  record BeginRead(long transaction, String schema) implements SqlCommand {}
+
+  /** Asks what the engine says of itself. Usually not ordered. */
+  record Properties() implements SqlCommand {}
+
+  /** Every replica is to tell the digest of its database as it is here. */
+  record Verify() implements SqlCommand {}
+
+  /**
+   * Proves what the databases were at an earlier {@link Verify}; who has another one is repaired.
+   *
+   * @param position of that command
+   * @param report that was signed
+   * @param signatures of f+1 replicas at least, by replica
+   */
+  record Repair(long position, String report, Map<Integer, byte[]> signatures)
+      implements SqlCommand {
+    public Repair {
+      signatures = Map.copyOf(signatures);
+    }
+  }
+
+  /**
+   * Something is done with an advisory lock. The answer is {@link SqlReply.Done}, or a failure.
+   *
+   * @param holder which session of the client it is
+   */
+  record Lock(Action action, long key, long holder) implements SqlCommand {
+    /** For so long after it was taken or kept nobody else gets it, by the group's time. */
+    public static final long LEASE_MICROS = 30_000_000;
+
+    /** The SQLState that says: this holder does not have the lock. */
+    public static final String NOT_HELD = "55P03";
+
+    /** What is done. */
+    public enum Action {
+      TAKE,
+      /** Fails if somebody else has had it meanwhile. */
+      KEEP,
+      GIVE_UP
+    }
+  }
+
+  /**
+   * Asks whether the group follows version 2 of the SQL rules. The answer is {@link SqlReply.Done},
+   * or the failure with which every release answers an unknown command. Usually not ordered.
+   */
+  record Rules() implements SqlCommand {}
+
+  /**
+   * Switches the group to version 2 of the SQL rules.
+   *
+   * @param signatures by replica, over {@link SqlVoucher#upgrade}
+   */
+  record Upgrade(Map<Integer, byte[]> signatures) implements SqlCommand {
+    public Upgrade {
+      signatures = Map.copyOf(signatures);
+    }
+  }
+
+  /**
+   * Switches the group from version 2 to version 3 of the SQL rules. Without signatures it asks
+   * whether that has happened, and is answered like {@link Rules}.
+   *
+   * @param signatures by replica, over {@link SqlVoucher#upgradeTo3}
+   */
+  record UpgradeTo3(Map<Integer, byte[]> signatures) implements SqlCommand {
+    public UpgradeTo3 {
+      signatures = Map.copyOf(signatures);
+    }
+  }
+
+  /**
+   * Asks whether a snapshot shows all that the earlier holders of an advisory lock have committed.
+   * The answer is {@link SqlReply.Done}, or {@link SqlFailure#conflict}.
+   *
+   * @param transaction whose snapshot is meant, if it is open in the order
+   * @param version else the {@link SqlReply.ReadBegun#version} of a read-only transaction, or -1
+   */
+  record CheckLock(long key, long transaction, long version) implements SqlCommand {}
+
+  /**
+   * Switches the group from version 3 to version 4 of the SQL rules, or asks like {@link
+   * UpgradeTo3}.
+   *
+   * @param locale a digest of the locale that all databases have
+   * @param signatures by replica, over {@link SqlVoucher#upgradeTo4}
+   */
+  record UpgradeTo4(byte[] locale, Map<Integer, byte[]> signatures) implements SqlCommand {
+    public UpgradeTo4 {
+      signatures = Map.copyOf(signatures);
+    }
+  }
+
+  /**
+   * Rolls back a transaction, and begins another with its time and seed on a new snapshot.
+   *
+   * @param commit empty, or an encoded {@link Commit} of the earlier one. The new one then begins
+   *     only if that could have been committed here, so its reads were true and its locks have held
+   */
+  record Renew(long earlier, Begin begin, byte[] commit) implements SqlCommand {}
+
+  /**
+   * Something is done with the lease that gives one transaction the whole database.
+   *
+   * @param transaction that holds it
+   * @param index of a step in the transaction, or of a savepoint, which count from 1
+   */
+  record Lease(Action action, long transaction, int index, byte[] bytes) implements SqlCommand {
+    /** What is done. */
+    public enum Action {
+      /**
+       * Ends all transactions. If the holder's was open, the lease has its time and seed. Under
+       * {@link Ability#COMMITTEE} the bytes may give them.
+       */
+      TAKE,
+      /** Shows that the holder is alive. The answer is {@link SqlReply.Deferred} if others wait. */
+      KEEP,
+      /** The bytes begin the command of the next {@link #RUN}. */
+      PART,
+      /** The bytes are a command, which is executed within the lease. */
+      RUN,
+      SAVEPOINT,
+      RELEASE,
+      ROLL_BACK_TO,
+      COMMIT,
+      ROLL_BACK,
+      /** Rolls back, and keeps what the holder needs to repeat its steps. */
+      YIELD
+    }
+  }
+
+  /**
+   * Switches the group from version 4 to version 5 of the SQL rules, or asks like {@link
+   * UpgradeTo3}.
+   *
+   * @param signatures by replica, over {@link SqlVoucher#upgradeTo5}
+   */
+  record UpgradeTo5(Map<Integer, byte[]> signatures) implements SqlCommand {
+    public UpgradeTo5 {
+      signatures = Map.copyOf(signatures);
+    }
+  }
+
+  /**
+   * Names a point of the order for a transaction, and changes no state. The answer is {@link
+   * SqlReply.Pinned}.
+   *
+   * @param attempt {@link #SNAPSHOT}, {@link #NOTHING}, or that of a request which begins here
+   */
+  record Pin(long transaction, int attempt) implements SqlCommand {}
+
+  /**
+   * Commits the effects of a transaction. The answer is {@link SqlReply.Committed}, or a failure.
+   *
+   * @param tables all that it has used, if it is serializable
+   */
+  record Publish(Certificate certificate, List<String> tables) implements SqlCommand {
+    public Publish {
+      tables = List.copyOf(tables);
+    }
+  }
+
+  /**
+   * Carries some of the bytes of a {@link Publish} that one command cannot hold. The last part is
+   * answered like that, and any other with {@link SqlReply.Done}. After {@link SqlReply.Deferred},
+   * all parts must be sent again.
+   *
+   * @param total the number of bytes in all parts
+   */
+  record Part(long transaction, int offset, int total, byte[] bytes) implements SqlCommand {}
+
+  /** Asks for a committee without this replica. The answer is {@link SqlReply.Done}. */
+  record Replace(int replica) implements SqlCommand {}
+
+  /** Like its {@link Lock}, but others may hold the key in this way too. */
+  record SharedLock(Lock lock) implements SqlCommand {}
+
+  /** Whether it switches the group to its {@link #rulesVersion}. */
+  default boolean isUpgrade() {
+    return this instanceof Upgrade
+        || this instanceof UpgradeTo3
+        || this instanceof UpgradeTo4
+        || this instanceof UpgradeTo5;
+  }
+
+  /** The first version of the SQL rules under which replicas can decode it. */
+  default int rulesVersion() {
+    if (this instanceof UpgradeTo5
+        || this instanceof Pin
+        || this instanceof Publish
+        || this instanceof Part
+        || this instanceof Replace
+        || this instanceof SharedLock) {
+      return 5;
+    }
+    return needsVersion4() ? 4 : needsVersion3() ? 3 : needsVersion2() ? 2 : 1;
+  }
+
+  /** Whether a replica that knows only versions 1 to 3 of the SQL rules cannot decode it. */
+  default boolean needsVersion4() {
+    return this instanceof UpgradeTo4 || this instanceof Renew || this instanceof Lease;
+  }
+
+  /** Whether a replica that knows only versions 1 and 2 of the SQL rules cannot decode it. */
+  default boolean needsVersion3() {
+    return this instanceof UpgradeTo3 || this instanceof CheckLock;
+  }
+
+  /** Whether a replica that knows only version 1 of the SQL rules cannot decode it. */
+  default boolean needsVersion2() {
+    if (this instanceof Commit commit) {
+      return !commit.written.isEmpty()
+          || commit.claims.stream().anyMatch(claim -> claim.step instanceof SqlStep.Checked);
+    }
+    return this instanceof Rules
+        || this instanceof Upgrade
+        || this instanceof ExecuteNow execute && execute.step instanceof SqlStep.Checked;
+  }
+
+  /** Its bytes. */
+  default byte[] encode() {
+    ByteWriter out = new ByteWriter().u8(FORMAT);
+    if (this instanceof Begin begin) {
+      out.u8(0).i64(begin.transaction).text(begin.schema);
+    } else if (this instanceof Commit commit) {
+      out.u8(commit.written.isEmpty() ? 1 : 32).i64(commit.transaction);
+      Claims.write(out, commit.claims);
+      writeSignatures(out, commit.vouchers);
+      if (!commit.written.isEmpty()) {
+        CheckedCodec.write(out, commit.written);
+      }
+    } else if (this instanceof Rules) {
+      out.u8(33);
+    } else if (this instanceof Upgrade upgrade) {
+      writeSignatures(out.u8(34), upgrade.signatures);
+    } else if (this instanceof UpgradeTo3 upgrade) {
+      writeSignatures(out.u8(35), upgrade.signatures);
+    } else if (this instanceof UpgradeTo4 upgrade) {
+      writeSignatures(out.u8(37).bytes(upgrade.locale), upgrade.signatures);
+    } else if (this instanceof UpgradeTo5 upgrade) {
+      writeSignatures(out.u8(40), upgrade.signatures);
+    } else if (this instanceof Pin pin) {
+      out.u8(41).i64(pin.transaction).i32(pin.attempt);
+    } else if (this instanceof Publish publish) {
+      publish.certificate.write(out.u8(42));
+      MessageCodec.writeList(out, publish.tables, ByteWriter::text);
+    } else if (this instanceof Part part) {
+      out.u8(45).i64(part.transaction).i32(part.offset).i32(part.total).bytes(part.bytes);
+    } else if (this instanceof Replace replace) {
+      out.u8(43).i32(replace.replica);
+    } else if (this instanceof SharedLock shared) {
+      out.u8(44).u8(shared.lock.action.ordinal()).i64(shared.lock.key).i64(shared.lock.holder);
+    } else if (this instanceof Renew renew) {
+      out.u8(38)
+          .i64(renew.earlier)
+          .i64(renew.begin.transaction)
+          .text(renew.begin.schema)
+          .bytes(renew.commit);
+    } else if (this instanceof Lease lease) {
+      out.u8(39)
+          .u8(lease.action.ordinal())
+          .i64(lease.transaction)
+          .i32(lease.index)
+          .bytes(lease.bytes);
+    } else if (this instanceof CheckLock check) {
+      out.u8(36).i64(check.key).i64(check.transaction).i64(check.version);
+    } else if (this instanceof Rollback rollback) {
+      out.u8(2).i64(rollback.transaction);
+    } else if (this instanceof ExecuteNow execute) {
+      MessageCodec.writeStep(out.u8(3).text(execute.schema), execute.step);
+    } else if (this instanceof Reserve reserve) {
+      out.u8(4).text(reserve.source).i32(reserve.count);
+    } else if (this instanceof Suspect suspect) {
+      out.u8(5).i64(suspect.epoch);
+    } else if (this instanceof BeginRead begin) {
+      out.u8(6).i64(begin.transaction).text(begin.schema);
+    } else if (this instanceof Properties) {
+      out.u8(7);
+    } else if (this instanceof Verify) {
+      out.u8(8);
+    } else if (this instanceof Repair repair) {
+      out.u8(9).i64(repair.position).text(repair.report);
+      writeSignatures(out, repair.signatures);
+    } else if (this instanceof Lock lock) {
+      out.u8(10).u8(lock.action.ordinal()).i64(lock.key).i64(lock.holder);
+    }
+    return out.toByteArray();
+  }
+
+  private static void writeSignatures(ByteWriter out, Map<Integer, byte[]> signatures) {
+    MessageCodec.writeList(
+        out,
+        signatures.keySet().stream().sorted().toList(),
+        (to, replica) -> to.i32(replica).bytes(signatures.get(replica)));
+  }
+
+  /**
+   * Reads a command from bytes that may be anything.
+   *
+   * @throws RefusedException with a sentence if they are no command
+   */
+  static SqlCommand decode(byte[] bytes) throws RefusedException {
+    ByteReader in = new ByteReader(bytes);
+    if (in.u8() != FORMAT) {
+      throw ValueCodec.malformed("This is no command of a replicated database");
+    }
+    int kind = in.u8();
+    SqlCommand command =
+        switch (kind) {
+          case 0 -> new Begin(in.i64(), MessageCodec.name(in));
+          case 1 -> new Commit(in.i64(), Claims.read(in), signatures(in));
+          case 2 -> new Rollback(in.i64());
+          case 3 -> new ExecuteNow(MessageCodec.name(in), MessageCodec.readStep(in));
+          case 4 -> new Reserve(MessageCodec.name(in), in.i32());
+          case 5 -> new Suspect(in.i64());
+          case 6 -> new BeginRead(in.i64(), MessageCodec.name(in));
+          case 7 -> new Properties();
+          case 8 -> new Verify();
+          case 9 -> new Repair(in.i64(), in.string(MessageCodec.SQL_BYTES_MAX), signatures(in));
+          case 10 -> new Lock(action(Lock.Action.values(), in.u8()), in.i64(), in.i64());
+          case 32 ->
+              new Commit(in.i64(), Claims.read(in), signatures(in), CheckedCodec.readWritten(in));
+          case 33 -> new Rules();
+          case 34 -> new Upgrade(signatures(in));
+          case 35 -> new UpgradeTo3(signatures(in));
+          case 36 -> new CheckLock(in.i64(), in.i64(), in.i64());
+          case 37 -> new UpgradeTo4(in.bytes(ResultHash.BYTES), signatures(in));
+          case 38 ->
+              new Renew(
+                  in.i64(),
+                  new Begin(in.i64(), MessageCodec.name(in)),
+                  in.bytes(Integer.MAX_VALUE));
+          case 39 ->
+              new Lease(
+                  action(Lease.Action.values(), in.u8()),
+                  in.i64(),
+                  in.i32(),
+                  in.bytes(Integer.MAX_VALUE));
+          case 40 -> new UpgradeTo5(signatures(in));
+          case 41 -> new Pin(in.i64(), in.i32());
+          case 42 ->
+              new Publish(Certificate.read(in), MessageCodec.readList(in, 4, MessageCodec::name));
+          case 43 -> new Replace(in.i32());
+          case 45 -> new Part(in.i64(), in.i32(), in.i32(), in.bytes(Integer.MAX_VALUE));
+          case 44 ->
+              new SharedLock(new Lock(action(Lock.Action.values(), in.u8()), in.i64(), in.i64()));
+          default -> throw ValueCodec.malformed("There is no command " + kind);
+        };
+    in.end();
+    return command;
+  }
+
+  private static <A> A action(A[] all, int ordinal) throws RefusedException {
+    if (ordinal >= all.length) {
+      throw ValueCodec.malformed("Nothing of this kind is done with a lock");
+    }
+    return all[ordinal];
+  }
+
+  private static Map<Integer, byte[]> signatures(ByteReader in) throws RefusedException {
+    int count = in.count(8);
+    Map<Integer, byte[]> signatures = new LinkedHashMap<>();
+    for (int i = 0; i < count; i++) {
+      signatures.put(in.i32(), in.bytes(256));
+    }
+    return signatures;
+  }
+
+  /** Claims as bytes: texts of statements come once each, since transactions repeat them. */
+  final class Claims {
+    private static final int SAVEPOINT = -1;
+    private static final int USE_SCHEMA = -2;
+    private static final int BATCH = -3;
+
+    /** Stands before the step that it wraps. */
+    private static final int CHECKED = -4;
+
+    private Claims() {}
+
+    private static void write(ByteWriter out, List<Claim> claims) {
+      Map<String, Integer> texts = new LinkedHashMap<>();
+      for (Claim claim : claims) {
+        if (unwrapped(claim.step) instanceof SqlStep.Execute execute) {
+          texts.putIfAbsent(execute.statement().sql(), texts.size());
+        }
+      }
+      MessageCodec.writeList(out, List.copyOf(texts.keySet()), ByteWriter::text);
+      out.i32(claims.size());
+      for (Claim claim : claims) {
+        SqlStep step = unwrapped(claim.step);
+        if (claim.step instanceof SqlStep.Checked) {
+          out.i32(CHECKED);
+        }
+        if (step instanceof SqlStep.Execute execute) {
+          out.i32(texts.get(execute.statement().sql()));
+          MessageCodec.writeRest(out, execute.statement());
+          MessageCodec.writeIds(out, execute.ids());
+        } else if (claim.step instanceof SqlStep.Savepoint savepoint) {
+          out.i32(SAVEPOINT);
+          MessageCodec.writeSavepoint(out, savepoint);
+        } else if (claim.step instanceof SqlStep.UseSchema use) {
+          out.i32(USE_SCHEMA).text(use.schema());
+        } else if (step instanceof SqlStep.Batch batch) {
+          MessageCodec.writeBatch(out.i32(BATCH), batch);
+        } else {
+          throw new IllegalArgumentException("no step of a transaction: " + claim.step);
+        }
+        if (claim.step instanceof SqlStep.Checked checked) {
+          CheckedCodec.writeRest(out, checked);
+        }
+        out.bytes(claim.hash);
+      }
+    }
+
+    private static SqlStep unwrapped(SqlStep step) {
+      return step instanceof SqlStep.Checked checked ? checked.step() : step;
+    }
+
+    private static List<Claim> read(ByteReader in) throws RefusedException {
+      List<String> texts =
+          MessageCodec.readList(in, 4, from -> from.string(MessageCodec.SQL_BYTES_MAX));
+      int count = in.count(8);
+      List<Claim> claims = new ArrayList<>(count);
+      for (int i = 0; i < count; i++) {
+        int text = in.i32();
+        boolean checked = text == CHECKED;
+        text = checked ? in.i32() : text;
+        SqlStep step;
+        if (text == SAVEPOINT) {
+          step = MessageCodec.readSavepoint(in, in.u8());
+        } else if (text == USE_SCHEMA) {
+          step = new SqlStep.UseSchema(MessageCodec.name(in));
+        } else if (text == BATCH) {
+          step = MessageCodec.readBatch(in);
+        } else if (text >= 0 && text < texts.size()) {
+          SqlStatement statement = MessageCodec.readRest(in, texts.get(text));
+          step = new SqlStep.Execute(statement, MessageCodec.readIds(in));
+        } else {
+          throw ValueCodec.malformed("A step names a statement that is not there");
+        }
+        step = checked ? CheckedCodec.readRest(in, step) : step;
+        byte[] hash = in.bytes(ResultHash.BYTES);
+        if (hash.length != ResultHash.BYTES) {
+          throw ValueCodec.malformed("A hash has another length");
+        }
+        claims.add(new Claim(step, hash));
+      }
+      return claims;
+    }
+  }
+}

@@ -1,0 +1,341 @@
+package dev.lockstep.sql.reader.release6.server;
+
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Snapshot;
+import dev.lockstep.sql.reader.release6.message.Ability;
+import dev.lockstep.sql.reader.release6.server.engine.EngineTransaction;
+import dev.lockstep.sql.reader.release6.server.engine.TableInfo;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The database as it was at a moment without open transactions, and all commands since. This is
+ * what checkpoints hold: who takes one up does the commands again, and so gets the snapshots of the
+ * transactions that are open. The rows of now would not do, since a transaction that began before
+ * must be executed on the rows of then.
+ *
+ * <p>The service's thread adds commands; checkpoint threads read.
+ */
+final class Base {
+  private static final Logger LOG = LoggerFactory.getLogger(Base.class);
+
+  /**
+   * The format is one more than the version of the SQL rules. Each has a longer state than the one
+   * before, and from version 2 on each command has its outcome.
+   */
+  private static final int FORMAT_MAX = Ability.LATEST_VERSION + 1;
+
+  /** Its state ends before the number of advisory locks. */
+  private static final int FORMAT_WITHOUT_LOCKS = 1;
+
+  /** Between two lines about work that takes long. */
+  private static final long NEWS_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  /**
+   * A command and where it was ordered.
+   *
+   * @param seed of its random numbers, drawn from the context
+   */
+  record Entry(byte[] command, MessageContext context, long seed) {}
+
+  /**
+   * A command that was executed.
+   *
+   * @param outcome see {@link Outcomes}
+   * @param skipped how many commands up to it were skipped; -1 if the outcome is not known
+   */
+  record Executed(Entry entry, long outcome, int skipped) {}
+
+  /** The start of a checkpoint, with its version of the SQL rules. */
+  record Head(byte[] state, int version) {
+    int format() {
+      return version + 1;
+    }
+  }
+
+  private final Head head;
+  private final EngineTransaction transaction;
+  private final List<TableInfo> tables;
+
+  private final List<Executed> log = new ArrayList<>();
+  private long logBytes;
+  private long rows;
+  private long outcomes;
+
+  /** Its rows, once they are not read from the transaction any more. */
+  private volatile FileChannel copyOrNull;
+
+  // Guarded by this.
+  private int readers;
+  private boolean retired;
+
+  private volatile boolean closed;
+
+  /**
+   * @param head with the encoded state
+   * @param transaction whose snapshot it is
+   */
+  Base(Head head, EngineTransaction transaction, List<TableInfo> tables) {
+    this.head = head;
+    this.transaction = transaction;
+    this.tables = tables;
+  }
+
+  void add(Executed executed, long rowsWritten) {
+    rows += rowsWritten;
+    outcomes = 31 * outcomes + executed.outcome;
+    log.add(executed);
+    logBytes += executed.entry.command.length + 64L;
+  }
+
+  long logBytes() {
+    return logBytes;
+  }
+
+  /** About how many rows its commands have written or locked. */
+  long rows() {
+    return rows;
+  }
+
+  /** A checksum of what its commands have committed. */
+  long outcomes() {
+    return outcomes;
+  }
+
+  /** The time since its first command. */
+  long ageMicros(long nowMicros) {
+    return log.isEmpty() ? 0 : Math.abs(nowMicros - log.get(0).entry.context.timestampMicros());
+  }
+
+  /** The state as of the last command. On the service's thread. */
+  Snapshot snapshot() {
+    List<Executed> entries = List.copyOf(log);
+    synchronized (this) {
+      readers++;
+    }
+    return new Snapshot() {
+      private boolean over;
+
+      @Override
+      public void writeTo(OutputStream to) throws IOException {
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to, 1 << 16));
+        out.writeInt(head.format());
+        out.writeInt(head.state.length);
+        out.write(head.state);
+        try {
+          // One at a time: they share the connection.
+          synchronized (transaction) {
+            if (copyOrNull == null) {
+              Dump.write(transaction, tables, out);
+            } else {
+              Channels.newInputStream(copyOrNull.position(0)).transferTo(out);
+            }
+          }
+        } catch (SQLException e) {
+          throw new IOException("the database cannot be read: " + e.getMessage(), e);
+        }
+        writeLog(out, entries, head.version >= 2);
+        out.flush();
+      }
+
+      @Override
+      public void close() {
+        if (!over) {
+          over = true;
+          leave();
+        }
+      }
+    };
+  }
+
+  Head head() {
+    return head;
+  }
+
+  boolean isCopied() {
+    return copyOrNull != null;
+  }
+
+  /**
+   * Copies its rows to a temporary file, so that its tables can be locked and rewritten while
+   * checkpoints are made. Nobody reads it yet.
+   *
+   * @return its commands, which it forgets
+   */
+  List<Executed> copyAndRewind(Path folder) throws IOException, SQLException {
+    copyOrNull =
+        FileChannel.open(
+            Files.createTempFile(folder, "rows", ""),
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE,
+            StandardOpenOption.DELETE_ON_CLOSE);
+    DataOutputStream out =
+        new DataOutputStream(
+            new BufferedOutputStream(Channels.newOutputStream(copyOrNull), 1 << 16));
+    Dump.write(transaction, tables, out);
+    out.flush();
+    transaction.rollback();
+    List<Executed> entries = List.copyOf(log);
+    log.clear();
+    logBytes = 0;
+    rows = 0;
+    outcomes = 0;
+    return entries;
+  }
+
+  static void writeLog(DataOutputStream out, List<Executed> entries, boolean version2)
+      throws IOException {
+    out.writeInt(entries.size());
+    for (Executed each : entries) {
+      write(out, each.entry);
+      if (version2) {
+        out.writeLong(each.outcome);
+        out.writeInt(each.skipped);
+      }
+    }
+  }
+
+  private void leave() {
+    boolean last;
+    synchronized (this) {
+      readers--;
+      last = readers == 0 && retired;
+      notifyAll();
+    }
+    if (last) {
+      end();
+    }
+  }
+
+  /** It is not needed any more, but by those who read it. */
+  void retire() {
+    boolean last;
+    synchronized (this) {
+      retired = true;
+      last = readers == 0;
+    }
+    if (last) {
+      end();
+    }
+  }
+
+  /** Waits until nobody reads it, and ends it. Definitions cannot be made while tables are read. */
+  void retireAndAwait() {
+    synchronized (this) {
+      retired = true;
+      Monitors.await(this, () -> readers == 0);
+    }
+    end();
+  }
+
+  /** Whether its transaction has ended. */
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** Returns when the transaction has ended, even if another thread is ending it. */
+  private void end() {
+    synchronized (transaction) {
+      if (!closed) {
+        transaction.rollback();
+        closed = true;
+        try {
+          if (copyOrNull != null) {
+            copyOrNull.close();
+          }
+        } catch (IOException e) {
+          LOG.debug("a temporary file cannot be closed", e);
+        }
+      }
+    }
+  }
+
+  private static void write(DataOutputStream out, Entry entry) throws IOException {
+    MessageContext context = entry.context;
+    out.writeInt(entry.command.length);
+    out.write(entry.command);
+    out.writeLong(context.client().getMostSignificantBits());
+    out.writeLong(context.client().getLeastSignificantBits());
+    out.writeLong(context.session());
+    out.writeLong(context.sequence());
+    out.writeInt(context.position());
+    out.writeLong(context.instance());
+    out.writeLong(context.regency());
+    out.writeInt(context.leader());
+    out.writeLong(context.timestampMicros());
+    out.writeLong(entry.seed);
+  }
+
+  /** Where a state begins: the encoded common state, then the rows. */
+  static Head readHead(DataInputStream in) throws IOException {
+    int format = in.readInt();
+    if (format < FORMAT_WITHOUT_LOCKS || format > FORMAT_MAX) {
+      throw new IOException(
+          "the state has the format "
+              + format
+              + ", but this release reads formats 1 to "
+              + FORMAT_MAX);
+    }
+    int length = in.readInt();
+    if (length < 0 || length > 1 << 30) {
+      throw new IOException("the state is impossibly long");
+    }
+    byte[] state = in.readNBytes(length);
+    return new Head(
+        format == FORMAT_WITHOUT_LOCKS ? Arrays.copyOf(state, state.length + Integer.BYTES) : state,
+        Math.max(1, format - 1));
+  }
+
+  static List<Executed> readLog(DataInputStream in, boolean version2) throws IOException {
+    int count = in.readInt();
+    List<Executed> log = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      int length = in.readInt();
+      if (length < 0 || length > 1 << 28) {
+        throw new IOException("a command of the state is impossibly long");
+      }
+      byte[] command = in.readNBytes(length);
+      UUID client = new UUID(in.readLong(), in.readLong());
+      long session = in.readLong();
+      long sequence = in.readLong();
+      int position = in.readInt();
+      MessageContext.BatchContext batch =
+          new MessageContext.BatchContext(
+              in.readLong(), in.readLong(), in.readInt(), in.readLong(), 0);
+      MessageContext context = new MessageContext(batch, client, session, sequence, position);
+      Entry entry = new Entry(command, context, in.readLong());
+      log.add(
+          version2 ? new Executed(entry, in.readLong(), in.readInt()) : new Executed(entry, 0, -1));
+    }
+    return log;
+  }
+
+  /** Does the commands since a state, which may take as long as they took at first. */
+  static void doAgain(int self, List<Executed> log, Consumer<Executed> doing) {
+    long toldAt = System.nanoTime();
+    for (int i = 0; i < log.size(); i++) {
+      doing.accept(log.get(i));
+      if (System.nanoTime() - toldAt > NEWS_NANOS) {
+        toldAt = System.nanoTime();
+        LOG.info("replica {}: {} of {} commands since its state are done", self, i + 1, log.size());
+      }
+    }
+  }
+}

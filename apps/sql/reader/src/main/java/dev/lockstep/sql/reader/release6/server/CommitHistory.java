@@ -1,0 +1,228 @@
+package dev.lockstep.sql.reader.release6.server;
+
+import dev.lockstep.services.command.ByteReader;
+import dev.lockstep.services.command.ByteWriter;
+import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.reader.release6.message.Endorsement;
+import dev.lockstep.sql.reader.release6.message.Notes;
+import dev.lockstep.sql.reader.release6.server.engine.RowLock;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What the order remembers of commits, to check certificates against them. Two transactions with
+ * one tenure have met in the engine of a correct replica, so only the locks of other tenures count
+ * here. Part of the replicated state. The service thread writes; any thread reads.
+ */
+@NullMarked
+final class CommitHistory {
+  /** In place of a key: some row of the table. Keys of rows are odd. */
+  private static final long SOME = 2;
+
+  private static final RowLock.Mode[] MODES = RowLock.Mode.values();
+  private static final int NAME_BYTES_MAX = 4096;
+
+  /** How many locks on single rows outlast {@link #condense}. */
+  static final int RECENT_MAX = 10_000;
+
+  private static final Comparator<RowLock> ORDER =
+      Comparator.comparing(RowLock::table)
+          .thenComparingLong(RowLock::key)
+          .thenComparing(RowLock::mode);
+
+  /** The last commit of some kind, and the last one before it with another tenure. */
+  private record Last(long version, long tenure, long other) {
+    static final Last NEVER = new Last(0, Endorsement.NO_TENURE, 0);
+
+    Last then(long later, long itsTenure) {
+      return new Last(later, itsTenure, foreignTo(itsTenure));
+    }
+
+    /** Stands for the commits of both. */
+    Last and(Last more) {
+      return more.version > version
+          ? more.and(this)
+          : new Last(version, tenure, Math.max(other, more.foreignTo(tenure)));
+    }
+
+    long foreignTo(long own) {
+      return own != Endorsement.NO_TENURE && own == tenure ? other : version;
+    }
+
+    void write(ByteWriter out) {
+      out.i64(version).i64(tenure).i64(other);
+    }
+
+    static Last read(ByteReader in) throws RefusedException {
+      return new Last(in.i64(), in.i64(), in.i64());
+    }
+  }
+
+  private final Map<RowLock, Last> locks = new HashMap<>();
+  private Last any = Last.NEVER;
+
+  /** By table, the version after its last definition. */
+  private final Map<String, Long> defined = new TreeMap<>();
+
+  /** By table, the version after the last serializable transaction that wrote it. */
+  private final Map<String, Long> serialized = new TreeMap<>();
+
+  /** After the last definition or lease, which may have changed anything. */
+  private long redefined;
+
+  /** After the last commit of a certificate. */
+  private long published;
+
+  synchronized void add(Set<RowLock> held, long version, long tenure) {
+    any = any.then(version, tenure);
+    for (RowLock lock : held) {
+      for (RowLock each : List.of(lock, lock.on(SOME))) {
+        locks.put(each, locks.getOrDefault(each, Last.NEVER).then(version, tenure));
+      }
+    }
+  }
+
+  /**
+   * @param tables those that it has written, if it was serializable
+   */
+  synchronized void addPublished(Set<String> tables, long version) {
+    published = version;
+    tables.forEach(table -> serialized.put(table, version));
+  }
+
+  synchronized void addDefinition(Set<String> tables, long version) {
+    redefined = version;
+    tables.forEach(table -> defined.put(table, version));
+  }
+
+  synchronized boolean hasPublishedSince(long version) {
+    return published > version;
+  }
+
+  synchronized boolean hasDefinitionSince(long version) {
+    return redefined > version;
+  }
+
+  /** Whether anything was committed since a version that this tenure's engines have not run. */
+  synchronized boolean hasForeignSince(long version, long tenure) {
+    return any.foreignTo(tenure) > version;
+  }
+
+  /**
+   * Whether a commit may have passed the locks of an effect, or changed the definition of its
+   * tables.
+   */
+  synchronized boolean conflicts(StatementEffect effect, long tenure) {
+    return effect.usedTables().stream()
+            .anyMatch(table -> defined.getOrDefault(table, 0L) > effect.version())
+        || missesEarlierHolder(effect)
+        || (effect.keepsWritersOut() && hasForeignSince(effect.version(), tenure))
+        || anyLater(
+            effect,
+            (one, other) -> one.conflictsWith(other) || (one == RowLock.Mode.WRITE && other == one),
+            tenure);
+  }
+
+  /** See {@link StatementEffect#showsEarlierHolders}. */
+  synchronized boolean missesEarlierHolder(StatementEffect effect) {
+    return effect.showsEarlierHolders()
+        && anyLater(effect, RowLock.Mode::conflictsWith, Endorsement.NO_TENURE);
+  }
+
+  private boolean anyLater(
+      StatementEffect effect, BiPredicate<RowLock.Mode, RowLock.Mode> conflict, long tenure) {
+    if (!hasForeignSince(effect.version(), tenure)) {
+      return false;
+    }
+    for (RowLock lock : effect.changes().locks()) {
+      for (RowLock.Mode mode : MODES) {
+        RowLock whole = new RowLock(lock.table(), RowLock.WHOLE, mode);
+        if (conflict.test(mode, lock.mode())
+            && Stream.of(whole, whole.on(lock.key() == RowLock.WHOLE ? SOME : lock.key()))
+                .anyMatch(
+                    each ->
+                        locks.getOrDefault(each, Last.NEVER).foreignTo(tenure)
+                            > effect.version())) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Whether a serializable transaction has written one of these tables since a snapshot. */
+  synchronized boolean isOutdated(Collection<String> tables, long snapshot) {
+    return hasDefinitionSince(snapshot)
+        || serialized.entrySet().stream()
+            .anyMatch(
+                each ->
+                    each.getValue() > snapshot
+                        && (tables.contains(each.getKey()) || tables.contains(Notes.ALL_TABLES)));
+  }
+
+  /**
+   * From now on all but the most recent locks count for their whole tables, so that a checkpoint
+   * can hold them.
+   */
+  synchronized void condense(Set<String> tables) {
+    locks.keySet().removeIf(lock -> !tables.contains(lock.table()));
+    List<Map.Entry<RowLock, Last>> old =
+        locks.entrySet().stream()
+            .filter(each -> each.getKey().key() != SOME && each.getKey().key() != RowLock.WHOLE)
+            .map(each -> Map.entry(each.getKey(), each.getValue()))
+            .sorted(
+                Comparator.<Map.Entry<RowLock, Last>>comparingLong(each -> -each.getValue().version)
+                    .thenComparing(Map.Entry::getKey, ORDER))
+            .skip(RECENT_MAX)
+            .toList();
+    for (Map.Entry<RowLock, Last> each : old) {
+      locks.remove(each.getKey());
+      locks.merge(each.getKey().on(RowLock.WHOLE), each.getValue(), Last::and);
+    }
+    defined.keySet().retainAll(tables);
+    serialized.keySet().retainAll(tables);
+  }
+
+  /** Only right after {@link #condense}. */
+  synchronized void write(ByteWriter out) {
+    out.i32(locks.size());
+    locks.entrySet().stream()
+        .sorted(Map.Entry.comparingByKey(ORDER))
+        .forEach(
+            each ->
+                each.getValue()
+                    .write(
+                        out.text(each.getKey().table())
+                            .i64(each.getKey().key())
+                            .u8(each.getKey().mode().ordinal())));
+    any.write(out);
+    for (Map<String, Long> versions : List.of(defined, serialized)) {
+      out.i32(versions.size());
+      versions.forEach((table, version) -> out.text(table).i64(version));
+    }
+    out.i64(redefined).i64(published);
+  }
+
+  synchronized void read(ByteReader in) throws RefusedException {
+    for (int i = in.count(3 * Long.BYTES); i > 0; i--) {
+      locks.put(
+          new RowLock(in.string(NAME_BYTES_MAX), in.i64(), in.constant(MODES)), Last.read(in));
+    }
+    any = Last.read(in);
+    for (Map<String, Long> versions : List.of(defined, serialized)) {
+      for (int i = in.count(Long.BYTES); i > 0; i--) {
+        versions.put(in.string(NAME_BYTES_MAX), in.i64());
+      }
+    }
+    redefined = in.i64();
+    published = in.i64();
+  }
+}

@@ -1,0 +1,105 @@
+package dev.lockstep.sql.reader.release6.server;
+
+import dev.lockstep.services.command.ByteReader;
+import dev.lockstep.services.command.ByteWriter;
+import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.services.command.Status;
+import dev.lockstep.sql.reader.release6.message.Certificate;
+import dev.lockstep.sql.reader.release6.message.SqlCommand;
+import java.io.ByteArrayOutputStream;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commits that are being ordered in parts. Part of the replicated state. Service thread only.
+ */
+@NullMarked
+final class CommitParts {
+  /** A commit has signatures and names beside its effects. */
+  static final int COMMIT_BYTES_MAX = Certificate.BYTES_MAX + (1 << 20);
+
+  private static final long BYTES_MAX = 3L * COMMIT_BYTES_MAX;
+  private static final int COMMITS_MAX = 64;
+  static final long SILENCE_MICROS = 30_000_000;
+
+  private record Partial(int total, long heardMicros, ByteArrayOutputStream bytes) {}
+
+  private final Map<TransactionKey, Partial> partial = new LinkedHashMap<>();
+
+  /**
+   * Takes a part.
+   *
+   * @return the whole commit after its last part, and no bytes after any other. Null if there is no
+   *     room for it, or if the earlier parts are gone
+   */
+  byte @Nullable [] add(UUID client, SqlCommand.Part part, long nowMicros) throws RefusedException {
+    TransactionKey key = new TransactionKey(client, part.transaction());
+    Partial earlier = partial.remove(key);
+    long end = (long) part.offset() + part.bytes().length;
+    if (part.total() > COMMIT_BYTES_MAX
+        || part.bytes().length == 0
+        || part.offset() < 0
+        || end > part.total()) {
+      throw new RefusedException(
+          Status.MALFORMED, "A part does not fit its commit, or that is too large.");
+    }
+    ByteArrayOutputStream bytes =
+        earlier == null || part.offset() == 0 ? new ByteArrayOutputStream() : earlier.bytes;
+    if (bytes.size() != part.offset() || !hasRoom(client, part.total())) {
+      return null;
+    }
+    bytes.writeBytes(part.bytes());
+    if (end == part.total()) {
+      return bytes.toByteArray();
+    }
+    partial.put(key, new Partial(part.total(), nowMicros, bytes));
+    return new byte[0];
+  }
+
+  /** One client leaves room for the largest commit of another. */
+  private boolean hasRoom(UUID client, int more) {
+    List<Partial> own =
+        partial.entrySet().stream()
+            .filter(each -> each.getKey().client().equals(client))
+            .map(Map.Entry::getValue)
+            .toList();
+    return partial.size() < COMMITS_MAX
+        && own.size() < COMMITS_MAX / 2
+        && reserved(partial.values()) + more <= BYTES_MAX
+        && reserved(own) + more <= BYTES_MAX - COMMIT_BYTES_MAX;
+  }
+
+  private static long reserved(Collection<Partial> some) {
+    return some.stream().mapToLong(Partial::total).sum();
+  }
+
+  /** Forgets those whose clients are silent. */
+  void expire(long nowMicros) {
+    partial.values().removeIf(each -> Math.abs(nowMicros - each.heardMicros) > SILENCE_MICROS);
+  }
+
+  void write(ByteWriter out) {
+    out.i32(partial.size());
+    partial.forEach(
+        (key, each) ->
+            out.client(key.client())
+                .i64(key.number())
+                .i32(each.total)
+                .i64(each.heardMicros)
+                .bytes(each.bytes.toByteArray()));
+  }
+
+  void read(ByteReader in) throws RefusedException {
+    for (int i = in.count(5 * Long.BYTES); i > 0; i--) {
+      TransactionKey key = new TransactionKey(in.client(), in.i64());
+      Partial each = new Partial(in.i32(), in.i64(), new ByteArrayOutputStream());
+      each.bytes.writeBytes(in.bytes(COMMIT_BYTES_MAX));
+      partial.put(key, each);
+    }
+  }
+}

@@ -1,0 +1,324 @@
+package dev.lockstep.sql.reader.release6.server;
+
+import dev.lockstep.sql.reader.release6.message.Ability;
+import dev.lockstep.sql.reader.release6.message.Ordering;
+import dev.lockstep.sql.reader.release6.message.SessionScope;
+import dev.lockstep.sql.reader.release6.message.SqlParameter;
+import dev.lockstep.sql.reader.release6.message.SqlResult;
+import dev.lockstep.sql.reader.release6.message.SqlRows;
+import dev.lockstep.sql.reader.release6.message.SqlStatement;
+import dev.lockstep.sql.reader.release6.message.StepResult;
+import dev.lockstep.sql.reader.release6.server.determinism.Analysis;
+import dev.lockstep.sql.reader.release6.server.determinism.Checksums;
+import dev.lockstep.sql.reader.release6.server.determinism.Locking;
+import dev.lockstep.sql.reader.release6.server.determinism.Plan;
+import dev.lockstep.sql.reader.release6.server.determinism.Refusals;
+import dev.lockstep.sql.reader.release6.server.determinism.RefusedSql;
+import dev.lockstep.sql.reader.release6.server.determinism.Trait;
+import dev.lockstep.sql.reader.release6.server.engine.Engine;
+import dev.lockstep.sql.reader.release6.server.engine.EngineTransaction;
+import dev.lockstep.sql.reader.release6.server.engine.RowLock;
+import dev.lockstep.sql.reader.release6.server.engine.TableInfo;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Executes the statements of one step on the engine, up to the first that fails. */
+@NullMarked
+final class Execution {
+  /** Rows of generated keys that a batch may return. */
+  private static final int BATCH_KEYS_MAX = 100_000;
+
+  private static final Pattern PLAIN_KEY =
+      Pattern.compile(
+          "smallint|integer|bigint|text|uuid|date|(numeric|character( varying)?)(\\(.*\\))?");
+  private static final Plan.Circumstances UNUSED = new Plan.Circumstances(0, 0);
+
+  private final Database database;
+  private final EngineTransaction transaction;
+  private final AnalyzedStep step;
+  private final Map<String, String> settings;
+  private final String comment;
+  private final Set<RowLock> locks = new HashSet<>();
+  private long checksum;
+
+  Execution(
+      Database database,
+      EngineTransaction transaction,
+      AnalyzedStep step,
+      Map<String, String> settings) {
+    this.settings = settings;
+    comment = SessionScope.comment(settings);
+    this.database = database;
+    this.transaction = transaction;
+    this.step = step;
+  }
+
+  /** Of the rows that {@link #numbered} wrote, where the statements return it. */
+  long checksum() {
+    return checksum;
+  }
+
+  /** The locks that {@link Locking} has found; without those of rows that were recorded. */
+  Set<RowLock> locks() {
+    if (settings.isEmpty() || !database.engine().controlOrNull().affectsRows(settings)) {
+      return locks;
+    }
+    // Under other settings, another session may have another text for the same key.
+    Set<String> plain =
+        database.tables().stream()
+            .filter(Execution::hasPlainKey)
+            .map(TableInfo::qualified)
+            .collect(Collectors.toSet());
+    return locks.stream()
+        .map(lock -> plain.contains(lock.table()) ? lock : lock.on(RowLock.WHOLE))
+        .collect(Collectors.toSet());
+  }
+
+  private static boolean hasPlainKey(TableInfo table) {
+    return table.columns().stream()
+        .allMatch(
+            each ->
+                !table.primaryKey().contains(each.name())
+                    || PLAIN_KEY.matcher(each.typeName()).matches());
+  }
+
+  private void enter() throws SQLException {
+    if (!settings.isEmpty()) {
+      transaction.control().useSettings(settings);
+    }
+    if (database.has(Ability.SESSION_SCOPES) && step.has(Trait.CODE)) {
+      transaction.control().planFunctionsFor(comment);
+    }
+  }
+
+  /**
+   * Rows are logged and checked under the fixed settings. After a failure, the rollback restores
+   * them.
+   */
+  private StepResult left(StepResult result) throws SQLException {
+    if (!settings.isEmpty() && result.failureOrNull() == null) {
+      transaction.control().useSettings(Map.of());
+    }
+    return result;
+  }
+
+  /** Executes the statements as they are; they draw from the engine's sequences. */
+  StepResult plain() throws SQLException {
+    enter();
+    return left(oneByOne(i -> execute(i, step.analyses().get(i).plain(), List.of())));
+  }
+
+  /** Returns how many rows of generated keys there are with this result. */
+  private int checkBatch(StepResult.Done done, int earlier) throws RefusedSql {
+    int keys =
+        earlier
+            + (done.result().keysOrNull() == null ? 0 : done.result().keysOrNull().rows().size());
+    if (step.batch() && (done.result().isQuery() || keys > BATCH_KEYS_MAX)) {
+      throw Refusals.of("54000", "a batch returns no rows, and not so many generated keys");
+    }
+    return keys;
+  }
+
+  private List<List<Long>> split(List<Long> ids) {
+    List<List<Long>> split = new ArrayList<>();
+    int used = 0;
+    for (Analysis analysis : step.analyses()) {
+      int count = Objects.requireNonNull(analysis.numbered()).ids().size();
+      split.add(ids.subList(used, used + count));
+      used += count;
+    }
+    return split;
+  }
+
+  /** Executes the statements with the values that were drawn for all of them. */
+  StepResult numbered(List<Long> ids) throws SQLException, RefusedSql {
+    List<List<Long>> split = split(ids);
+    enter();
+    StepResult together = step.batch() && !split.isEmpty() ? together(split) : null;
+    return left(together != null ? together : oneByOne(i -> numbered(i, split.get(i))));
+  }
+
+  private interface Single {
+    StepResult.Done execute(int index) throws SQLException, RefusedSql;
+  }
+
+  /** Throws only what is not the statements' own fault. */
+  private StepResult oneByOne(Single executor) throws SQLException {
+    List<StepResult> results = new ArrayList<>();
+    int keys = 0;
+    for (int i = 0; i < step.statements().size(); i++) {
+      try {
+        StepResult.Done done = executor.execute(i);
+        keys = checkBatch(done, keys);
+        results.add(done);
+        locks.addAll(step.analyses().get(i).locking().tables());
+      } catch (RefusedSql e) {
+        results.add(new StepResult.Failed(e.failure()));
+        break;
+      } catch (SQLException e) {
+        Engine.FailureKind kind = database.engine().kindOf(e);
+        if (kind != Engine.FailureKind.STATEMENT && kind != Engine.FailureKind.CONFLICT) {
+          throw e;
+        }
+        results.add(new StepResult.Failed(TransactionRun.failureOf(database, e)));
+        break;
+      }
+    }
+    return step.batch() ? new StepResult.Batch(results) : results.get(0);
+  }
+
+  private @Nullable StepResult together(List<List<Long>> ids) throws SQLException, RefusedSql {
+    Analysis first = step.analyses().get(0);
+    Plan plan = Objects.requireNonNull(first.numbered());
+    if (!first.listed() || first.checksumSql() == null) {
+      return null;
+    }
+    List<List<SqlParameter>> values = new ArrayList<>();
+    for (int i = 0; i < ids.size(); i++) {
+      SqlStatement each = step.statements().get(i);
+      if (!each.sql().equals(step.statements().get(0).sql())
+          || each.keys().wanted()
+          || each.parameters().size() != plan.given()) {
+        return null;
+      }
+      values.add(plan.bind(each.parameters(), ids.get(i), UNUSED, 0));
+    }
+    List<Object[]> returned = new ArrayList<>();
+    long[] counts =
+        transaction.sumTogetherOrNull(first.checksumSql() + comment, values, returned::add);
+    if (counts == null) {
+      return null;
+    }
+    locks.addAll(first.locking().tables());
+    locks.addAll(first.locking().unkeyed());
+    returned.forEach(row -> addKeys(first.locking(), row, 0));
+    checksum += counts[values.size()];
+    return new StepResult.Batch(
+        Arrays.stream(counts, 0, values.size()).<StepResult>mapToObj(Execution::counted).toList());
+  }
+
+  private static StepResult.Done counted(long rows) {
+    return new StepResult.Done(SqlResult.ofCount(rows), Ordering.NONE);
+  }
+
+  private StepResult.Done numbered(int index, List<Long> ids) throws SQLException, RefusedSql {
+    Analysis analysis = step.analyses().get(index);
+    SqlStatement statement = step.statements().get(index);
+    Plan plan = Objects.requireNonNull(analysis.numbered());
+    Locking locking = analysis.locking();
+    locks.addAll(locking.unkeyed());
+    if (analysis.checksumSql() == null || statement.keys().wanted()) {
+      Checksums checksums = analysis.checksums();
+      return checksums == null
+          ? execute(index, plan, ids)
+          : returning(index, plan, checksums.behind(statement.keys()), ids);
+    }
+    SqlResult result =
+        transaction.executeForChecksum(
+            analysis.checksumSql() + comment, plan.bind(statement.parameters(), ids, UNUSED, 0));
+    if (!result.isQuery()) {
+      return counted(result.updateCount());
+    }
+    List<Object[]> rows = result.rowsOrNull().rows();
+    rows.forEach(row -> checksum += ((Number) row[row.length - 1]).longValue());
+    long count = analysis.listed() ? rows.size() : ((Number) rows.get(0)[0]).longValue();
+    addKeys(locking, rows, analysis.listed() ? 0 : 1, count);
+    return counted(count);
+  }
+
+  /** A change whose result or generated keys end with the keys of its locks and a hash. */
+  private StepResult.Done returning(int index, Plan plan, String sql, List<Long> ids)
+      throws SQLException, RefusedSql {
+    SqlStatement statement = step.statements().get(index);
+    Locking locking = step.analyses().get(index).locking();
+    SqlResult result =
+        transaction.execute(
+            sql + comment, plan.bind(statement.parameters(), ids, UNUSED, 0), 0, statement.keys());
+    SqlRows rows = result.isQuery() ? result.rowsOrNull() : result.keysOrNull();
+    rows.rows().forEach(row -> checksum += ((Number) row[row.length - 1]).longValue());
+    SqlRows own = withoutHidden(rows, locking, 1);
+    return result.isQuery()
+        ? shown(index, plan, own)
+        : new StepResult.Done(new SqlResult(null, result.updateCount(), own), Ordering.NONE);
+  }
+
+  /** Takes the keys of locks from the rows, and removes them and so many columns behind them. */
+  private SqlRows withoutHidden(SqlRows rows, Locking locking, int more) throws RefusedSql {
+    int own = rows.columns().size() - locking.keyed().size() - more;
+    if (own == 0) {
+      throw Refusals.of("0A000", "the result has no columns; select at least one value");
+    }
+    addKeys(locking, rows.rows(), own, rows.rows().size());
+    return new SqlRows(
+        rows.columns().subList(0, own),
+        rows.rows().stream().map(row -> Arrays.copyOf(row, own)).toList());
+  }
+
+  private void addKeys(Locking locking, List<Object[]> rows, int firstColumn, long count) {
+    if (count > RowLock.ROWS_MAX) {
+      locks.addAll(locking.keyed());
+    } else {
+      rows.forEach(row -> addKeys(locking, row, firstColumn));
+    }
+  }
+
+  private void addKeys(Locking locking, Object[] row, int firstColumn) {
+    for (int i = 0; i < locking.keyed().size(); i++) {
+      addKey(locking.keyed().get(i), row[firstColumn + i]);
+    }
+  }
+
+  /**
+   * H2 returns the key itself, PostgreSQL its text or an array of texts. Null stands for no row.
+   */
+  private void addKey(RowLock lock, @Nullable Object value) {
+    if (value instanceof Long key) {
+      locks.add(lock.on(key));
+    } else if (value instanceof String text) {
+      locks.add(lock.on(RowLock.keyOf(text)));
+    } else if (value instanceof Object[] texts) {
+      Arrays.stream(texts).forEach(text -> addKey(lock, text));
+    }
+  }
+
+  private StepResult.Done execute(int index, Plan plan, List<Long> ids)
+      throws SQLException, RefusedSql {
+    return execute(index, plan, ids, "");
+  }
+
+  private StepResult.Done execute(int index, Plan plan, List<Long> ids, String then)
+      throws SQLException, RefusedSql {
+    SqlStatement statement = step.statements().get(index);
+    Locking locking = step.analyses().get(index).locking();
+    String query = locking.query();
+    SqlResult result =
+        transaction.execute(
+            (query == null ? plan.sql() : query) + comment + then,
+            plan.bind(statement.parameters(), ids, UNUSED, 0),
+            query == null ? statement.maxRows() : 0,
+            statement.keys());
+    if (!result.isQuery()) {
+      return new StepResult.Done(result, Ordering.NONE);
+    }
+    return shown(
+        index,
+        plan,
+        query == null ? result.rowsOrNull() : withoutHidden(result.rowsOrNull(), locking, 0));
+  }
+
+  private StepResult.Done shown(int index, Plan plan, SqlRows found) {
+    SqlRows rows =
+        OriginalNames.restore(found, step.analyses().get(index), database.engine().controlOrNull());
+    return new StepResult.Done(SqlResult.ofRows(rows), plan.ordering(rows.columns()));
+  }
+}

@@ -1,0 +1,165 @@
+package dev.lockstep.sql.reader.release6.server;
+
+import dev.lockstep.sql.reader.release6.message.ExportRequest;
+import dev.lockstep.sql.reader.release6.message.ExportRequest.Part;
+import dev.lockstep.sql.reader.release6.message.Ordering;
+import dev.lockstep.sql.reader.release6.message.SessionScope;
+import dev.lockstep.sql.reader.release6.message.SqlColumn;
+import dev.lockstep.sql.reader.release6.message.SqlResult;
+import dev.lockstep.sql.reader.release6.message.SqlRows;
+import dev.lockstep.sql.reader.release6.message.SqlStep;
+import dev.lockstep.sql.reader.release6.message.StepResult;
+import dev.lockstep.sql.reader.release6.server.determinism.Refusals;
+import dev.lockstep.sql.reader.release6.server.determinism.RefusedSql;
+import dev.lockstep.sql.reader.release6.server.engine.Dialect;
+import dev.lockstep.sql.reader.release6.server.engine.EngineTransaction;
+import dev.lockstep.sql.reader.release6.server.engine.LockTargets;
+import dev.lockstep.sql.reader.release6.server.engine.ScriptSource;
+import dev.lockstep.sql.reader.release6.server.engine.SequenceState;
+import dev.lockstep.sql.reader.release6.server.engine.TableInfo;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers an {@link ExportRequest} for one transaction. The script repeats all DDL statements,
+ * removes foreign keys and disables triggers, has the rows of the snapshot, and restores the keys
+ * and triggers. DDL ends all transactions, so the schema is that of the snapshot.
+ */
+@NullMarked
+final class Export {
+  private static final int PAGE_CHARACTERS = 1 << 20;
+
+  /** As UTF-8, a page with such a row still fits the limit on results. */
+  private static final int ROW_CHARACTERS_MAX = 9 << 20;
+
+  private static final List<SqlColumn> COLUMNS =
+      List.of(
+          SqlColumn.of("part", Types.VARCHAR, "VARCHAR"),
+          SqlColumn.of("text", Types.VARCHAR, "VARCHAR"));
+
+  private final Database database;
+  private final EngineTransaction transaction;
+  private final TransactionRun.Role role;
+  private final Deque<String> before = new ArrayDeque<>();
+  private final Deque<TableInfo> tables = new ArrayDeque<>();
+  private final Deque<String> after = new ArrayDeque<>();
+  private @Nullable ScriptSource source;
+
+  Export(Database database, EngineTransaction transaction, TransactionRun.Role role) {
+    this.database = database;
+    this.transaction = transaction;
+    this.role = role;
+  }
+
+  /** The query of a step that belongs to an export; null for any other step. */
+  static @Nullable String requestOf(SqlStep step) {
+    String sql =
+        step instanceof SqlStep.Checked checked && checked.step() instanceof SqlStep.Execute execute
+            ? execute.statement().sql()
+            : null;
+    return ExportRequest.NEXT.equals(sql) || ExportRequest.SEQUENCES.equals(sql) ? sql : null;
+  }
+
+  StepResult answer(String request) throws SQLException, RefusedSql {
+    boolean next = request.equals(ExportRequest.NEXT);
+    List<Object[]> page = new ArrayList<>();
+    if (next && role == TransactionRun.Role.READ_ONLY) {
+      fill(page);
+    } else if (!next && role == TransactionRun.Role.ORDERED) {
+      positions(database.sequences().states()).forEach(sql -> page.add(row(Part.STATEMENT, sql)));
+    } else {
+      // With auto-commit the client then orders the query, which all replicas answer alike.
+      throw Refusals.of("25006", "this part of an export needs another kind of transaction");
+    }
+    return new StepResult.Done(SqlResult.ofRows(new SqlRows(COLUMNS, page)), Ordering.TOTAL);
+  }
+
+  private static Object[] row(Part part, String text) {
+    return new Object[] {part.name(), text};
+  }
+
+  private List<String> positions(Map<String, SequenceState> states) {
+    return ScriptSource.positions(database.engine().dialect(), states);
+  }
+
+  private void fill(List<Object[]> page) throws SQLException, RefusedSql {
+    ScriptSource rows = source == null ? begin() : source;
+    for (long characters = 0; characters < PAGE_CHARACTERS; ) {
+      Part part = Part.STATEMENT;
+      String text = before.poll();
+      if (text == null) {
+        part = Part.ROW;
+        text = rows.nextRow();
+      }
+      if (text == null && !tables.isEmpty()) {
+        part = Part.TABLE;
+        text = rows.open(tables.remove());
+      } else if (text == null) {
+        part = Part.STATEMENT;
+        text = after.poll();
+      }
+      if (text == null) {
+        return;
+      } else if (text.length() > ROW_CHARACTERS_MAX) {
+        throw Refusals.of("54000", "a row has more than 9 Mi characters as text");
+      }
+      page.add(row(part, text));
+      characters += text.length() + 20;
+    }
+  }
+
+  private ScriptSource begin() throws SQLException {
+    ScriptSource begun = ScriptSource.of(database.engine().dialect(), transaction);
+    ReplicatedState state = database.state();
+    List<ReplicatedState.Definition> all = state.definitions();
+    int older = all.size() - state.version2OrNull.definitions.size();
+    String schema = "";
+    for (int i = 0; i < all.size(); i++) {
+      if (i >= older) {
+        before.addAll(positions(state.version2OrNull.definitions.get(i - older).positions()));
+      }
+      schema = use(all.get(i).schema(), schema);
+      before.add(database.engine().controlOrNull().withoutOwnFunctions(all.get(i).sql()));
+    }
+    use("", schema);
+    for (ScriptSource.Suspension each : begun.suspensions()) {
+      before.add(each.suspend());
+      after.add(each.resume());
+    }
+    tables.addAll(database.tables());
+    source = begun;
+    return begun;
+  }
+
+  private String use(String wanted, String current) {
+    Dialect dialect = database.engine().dialect();
+    String schema = wanted.isEmpty() ? dialect.defaultSchema() : wanted;
+    Map<String, String> settings = SessionScope.settingsOf(schema);
+    Map<String, String> earlier = SessionScope.settingsOf(current);
+    for (String name :
+        new TreeSet<>(
+            Stream.concat(settings.keySet().stream(), earlier.keySet().stream()).toList())) {
+      String value = settings.getOrDefault(name, SessionScope.FIXED.getOrDefault(name, ""));
+      if (!value.equals(earlier.get(name))) {
+        before.add("SET " + name + " = '" + value.replace("'", "''") + "'");
+      }
+    }
+    List<String> path =
+        SessionScope.isOne(schema) ? SessionScope.parse(schema).path() : List.of(schema);
+    if (!path.isEmpty() && !SessionScope.namesOf(schema).equals(SessionScope.namesOf(current))) {
+      before.add(
+          (dialect == Dialect.H2 ? "SET SCHEMA " : "SET search_path TO ")
+              + LockTargets.list("", path));
+    }
+    return schema;
+  }
+}

@@ -1,0 +1,56 @@
+package dev.lockstep.sql.reader.release6.server;
+
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Pools that make a thread only when none is idle, and queue only when they may make no more. The
+ * JDK's own with a queue make all their threads first, and then use each in turn.
+ */
+final class FewThreads {
+  private static final int IDLE_SECONDS = 10;
+
+  private FewThreads() {}
+
+  /** Makes daemon threads, each with the next of these names. */
+  static ThreadFactory daemons(Supplier<String> names) {
+    return task -> {
+      Thread thread = new Thread(task, names.get());
+      thread.setDaemon(true);
+      return thread;
+    };
+  }
+
+  static ExecutorService upTo(int most, ThreadFactory factory) {
+    ToIdle queue = new ToIdle();
+    // One thread stays, for what is queued just as the others end.
+    return new ThreadPoolExecutor(
+        1,
+        most,
+        IDLE_SECONDS,
+        TimeUnit.SECONDS,
+        queue,
+        factory,
+        (task, pool) -> {
+          if (pool.isShutdown()) {
+            throw new RejectedExecutionException("the threads have ended");
+          }
+          queue.put(task);
+        });
+  }
+
+  /** Takes what a pool offers only if a thread waits for it. */
+  private static final class ToIdle extends LinkedTransferQueue<Runnable> {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public boolean offer(Runnable task) {
+      return tryTransfer(task);
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package dev.lockstep.sql.reader.release6.server;
+
+import dev.lockstep.sql.reader.release6.message.Standing;
+import dev.lockstep.sql.reader.release6.server.ReplicatedState.Suspicions;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Which replica is the master, and who may have it replaced. Service thread only. */
+final class Mastership {
+  private static final Logger LOG = LoggerFactory.getLogger(Mastership.class);
+
+  /** A client is not believed again for this long, twice as long each time. */
+  private static final long SUSPICION_PAUSE_MICROS = 500_000;
+
+  private static final int SUSPICION_DOUBLINGS_MAX = 10;
+
+  /**
+   * Until a committee is changed, clients that turn to different replicas do not see each other's
+   * locks.
+   */
+  private static final int COMPLAINT_DOUBLINGS_MAX = 3;
+
+  private final ReplicatedState state;
+  private final int self;
+  private final int replicas;
+
+  Mastership(ReplicatedState state, int self, int replicas) {
+    this.state = state;
+    this.self = self;
+    this.replicas = replicas;
+  }
+
+  int master() {
+    Members members = state.membersOrNull();
+    return members == null
+        ? (int) Math.floorMod(state.epoch, (long) replicas)
+        : members.master(state.epoch);
+  }
+
+  /**
+   * The members change. A master that stays a member stays the master, which older drivers know.
+   */
+  void follow(Members members) {
+    int master = master();
+    state.version3OrNull.members = members;
+    while (members.keys().containsKey(master) && master() != master) {
+      state.epoch++;
+    }
+  }
+
+  /** Where the order stands, with {@link Ability#COMMITTEE}. */
+  Standing standing(long nowMicros) {
+    Version5State version5 = state.version5OrNull;
+    List<Integer> order = new ArrayList<>(state.membersOrNull().keys().keySet());
+    Collections.rotate(order, -order.indexOf(master()));
+    order.subList(1, order.size()).sort(Comparator.comparingInt(version5.benched::indexOf));
+    return new Standing(
+        state.version, nowMicros, version5.notified, state.epoch + version5.benchings, order);
+  }
+
+  /** A client wants a committee without a replica. */
+  void replace(int replica, UUID client, long now) {
+    int place = standing(now).replicas().indexOf(replica);
+    if (place >= 0
+        && place <= state.membersOrNull().faults()
+        && believes(client, now, COMPLAINT_DOUBLINGS_MAX)) {
+      Version5State version5 = state.version5OrNull;
+      int successor = standing(now).replicas().get(Math.min(1, state.membersOrNull().size() - 1));
+      version5.benched.removeIf(
+          each -> each == replica || !state.membersOrNull().keys().containsKey(each));
+      version5.benched.add(replica);
+      version5.benchings++;
+      // The next in the committee holds the same locks.
+      while (place == 0 && master() != successor) {
+        state.epoch++;
+      }
+      LOG.warn(
+          "replica {}: client {} suspects replica {}; the order for the committee is now {}",
+          self,
+          client,
+          replica,
+          standing(now).replicas());
+    }
+  }
+
+  /** A client wants another master. */
+  void suspect(UUID client, long now) {
+    if (believes(client, now, SUSPICION_DOUBLINGS_MAX)) {
+      int was = master();
+      state.epoch++;
+      LOG.warn(
+          "replica {}: client {} suspects master {}; from epoch {} on replica {} is the master",
+          self,
+          client,
+          was,
+          state.epoch,
+          master());
+    }
+  }
+
+  /** Clients can lie, so each is believed rarely. */
+  private boolean believes(UUID client, long now, int doublingsMax) {
+    Suspicions before = state.suspicions.get(client);
+    if (before != null) {
+      int doublings = Math.min(before.count() - 1, doublingsMax);
+      long since = Math.abs(now - before.lastMicros()); // the time may have been set back
+      if (since < SUSPICION_PAUSE_MICROS << doublings) {
+        return false;
+      }
+      if (since > SUSPICION_PAUSE_MICROS << SUSPICION_DOUBLINGS_MAX) {
+        before = null;
+      }
+    } else if (state.suspicions.size() >= ReplicatedState.SUSPECTING_MAX) {
+      forgetOldest(now);
+    }
+    state.suspicions.put(client, new Suspicions(before == null ? 1 : before.count() + 1, now));
+    return true;
+  }
+
+  private void forgetOldest(long now) {
+    long oldest =
+        state.suspicions.values().stream().mapToLong(Suspicions::lastMicros).min().orElse(now);
+    state.suspicions.values().removeIf(each -> each.lastMicros() == oldest);
+  }
+}

@@ -1,0 +1,72 @@
+package dev.lockstep.sql.reader.release6.server;
+
+import dev.lockstep.sql.reader.release6.message.DrawnRange;
+import dev.lockstep.sql.reader.release6.server.determinism.RefusedSql;
+import dev.lockstep.sql.reader.release6.server.determinism.Trait;
+import dev.lockstep.sql.reader.release6.server.engine.RowChanges;
+import dev.lockstep.sql.reader.release6.server.engine.SequenceState;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * How a step that draws from the engine's own sequences is kept to the values that were reserved
+ * for it.
+ */
+@NullMarked
+final class SequenceUse {
+  private SequenceUse() {}
+
+  /**
+   * Where the engine's sequences are set before the step.
+   *
+   * @param own those that its transaction has set
+   */
+  static Map<String, SequenceState> positions(
+      Sequences sequences, List<DrawnRange> ranges, Map<String, SequenceState> own)
+      throws RefusedSql {
+    Map<String, SequenceState> positions = sequences.states();
+    for (DrawnRange range : ranges) {
+      SequenceState start = sequences.startOf(range);
+      positions.put(sequences.sequenceOf(range.source()), start);
+    }
+    positions.putAll(own);
+    return positions;
+  }
+
+  /**
+   * Notes the sequences that the step has set. Returns how many values it has drawn of each for
+   * which fewer were reserved.
+   */
+  static Map<String, Integer> account(
+      Sequences sequences,
+      AnalyzedStep step,
+      List<DrawnRange> ranges,
+      Set<String> own,
+      Map<String, SequenceState> before,
+      Map<String, SequenceState> after,
+      RowChanges changes) {
+    Map<String, Integer> reserved = new HashMap<>();
+    ranges.forEach(range -> reserved.put(range.source(), range.count()));
+    Map<String, Integer> needed = new TreeMap<>();
+    for (Map.Entry<String, SequenceState> each : after.entrySet()) {
+      SequenceState start = Objects.requireNonNull(before.get(each.getKey()));
+      boolean isSet = step.has(Trait.SETS_SEQUENCE) || own.contains(each.getKey());
+      String source = sequences.source(each.getKey());
+      long drawn = start.drawnUntil(each.getValue());
+      if (isSet && !start.equals(each.getValue())) {
+        changes.sequences().put(each.getKey(), each.getValue());
+        if (!own.contains(each.getKey())) {
+          changes.sequencesBefore().put(each.getKey(), start);
+        }
+      } else if (!isSet && drawn > reserved.getOrDefault(source, 0)) {
+        needed.put(source, (int) Math.min(Integer.MAX_VALUE, drawn));
+      }
+    }
+    return needed;
+  }
+}

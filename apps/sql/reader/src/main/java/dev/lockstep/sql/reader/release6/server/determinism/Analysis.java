@@ -1,0 +1,86 @@
+package dev.lockstep.sql.reader.release6.server.determinism;
+
+import dev.lockstep.sql.reader.release6.message.SqlStatement;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a statement is executed under versions 2 and 3 of the SQL rules. The same on all replicas.
+ *
+ * @param plain the statement that draws from the engine's sequences
+ * @param numbered the same with parameters for what it draws; null if that is not possible
+ * @param listed whether it writes only rows that its text lists or names by their key
+ * @param hasTimes whether a text among its values can become a time
+ * @param checksumSql {@code numbered} changed to return a hash of each written row if it is {@code
+ *     listed}, else their count and the sum of the hashes; null if the engine needs or allows none
+ * @param labels of the result, where a rewrite has changed them
+ * @param locking empty under version 2
+ * @param checksums for a change that returns rows or keys; null unless it is {@code listed}, on
+ *     PostgreSQL and under version 3
+ * @param shape null unless the engine must prove it deterministic
+ */
+@NullMarked
+public record Analysis(
+    Plan plain,
+    @Nullable Plan numbered,
+    Mode mode,
+    Set<Trait> traits,
+    boolean listed,
+    boolean hasTimes,
+    @Nullable String checksumSql,
+    @Nullable List<String> labels,
+    Locking locking,
+    @Nullable Checksums checksums,
+    @Nullable Shape shape) {
+
+  /** How far replicas can rely on getting the same result, from the most to the least. */
+  public enum Mode {
+    /** Its form leaves the engine no choice, so each replica executes it for itself. */
+    DIRECT,
+    /** Its rows are agreed on and logged; if they are too many, it is executed and compared. */
+    REPEATABLE,
+    /** Its rows are agreed on and logged. */
+    RECORDED
+  }
+
+  /** Whether it writes rows or moves a sequence. */
+  public boolean writes() {
+    return traits.contains(Trait.WRITES)
+        || traits.contains(Trait.DRAWS)
+        || traits.contains(Trait.SETS_SEQUENCE);
+  }
+
+  /** Its mode with the values of one execution. */
+  public Mode modeWith(SqlStatement statement) {
+    boolean keysInAnyOrder = statement.keys().wanted() && traits.contains(Trait.WRITES) && !listed;
+    return keysInAnyOrder || (hasTimes && TimeTexts.among(statement.parameters()))
+        ? Mode.RECORDED
+        : mode;
+  }
+
+  /** The same for an execution that is not proved deterministic. */
+  Analysis unproved() {
+    Set<Trait> more = EnumSet.of(Trait.UNPROVED);
+    more.addAll(traits);
+    return new Analysis(
+        plain,
+        numbered,
+        Mode.RECORDED,
+        more,
+        listed,
+        hasTimes,
+        checksumSql,
+        labels,
+        locking,
+        checksums,
+        shape);
+  }
+
+  /** Whether it locks rows with {@code FOR UPDATE} or the like. */
+  public boolean locks() {
+    return locking.query() != null || locking.recorded();
+  }
+}

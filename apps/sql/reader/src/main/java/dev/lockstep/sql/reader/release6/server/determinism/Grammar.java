@@ -1,0 +1,75 @@
+package dev.lockstep.sql.reader.release6.server.determinism;
+
+import dev.lockstep.sql.reader.release6.server.determinism.StatementPolicy.Kind;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What the words of a statement tell under every version of the SQL rules. Old logs depend on these
+ * answers.
+ */
+@NullMarked
+public final class Grammar {
+  public static final int SQL_CHARACTERS_MAX = 1 << 20;
+
+  private Grammar() {}
+
+  /** A semicolon at the end is left out; elsewhere it would begin a second statement. */
+  public static List<Token> withoutEnd(List<Token> tokens) throws RefusedSql {
+    int size = tokens.size();
+    while (size > 0 && tokens.get(size - 1).isSymbol(";")) {
+      size--;
+    }
+    for (Token token : tokens.subList(0, size)) {
+      if (token.isSymbol(";")) {
+        throw new RefusedSql("0A000", "send one statement at a time");
+      }
+    }
+    return tokens.subList(0, size);
+  }
+
+  private static final Set<String> CHANGING = Set.of("INSERT", "UPDATE", "DELETE", "MERGE");
+
+  public static Kind kind(List<Token> tokens) throws RefusedSql {
+    String first = tokens.get(0).upper();
+    StatementPolicy policy = StatementPolicy.ofOrNull(first);
+    if (policy == null || policy.kind() == null) {
+      throw new RefusedSql(
+          "0A000",
+          first
+              + " is not possible in a replicated database"
+              + (policy == null ? "" : ": " + policy.advice()));
+    }
+    if (policy.kind() != Kind.READ) {
+      return policy.kind();
+    }
+    for (int i = 0; i < tokens.size(); i++) {
+      Token token = tokens.get(i);
+      // H2 reads what a change has done: FINAL TABLE (INSERT ...).
+      boolean mayChange = first.equals("WITH") || i > 1 && tokens.get(i - 2).is("TABLE");
+      boolean changes = mayChange && CHANGING.contains(token.upper());
+      if (token.kind() == Token.Kind.WORD && (changes || locks(tokens, i))) {
+        return Kind.CHANGE;
+      }
+      if (token.is("INTO") && first.equals("SELECT") && token.depth() == 0) {
+        throw new RefusedSql("0A000", "write CREATE TABLE ... AS SELECT instead of SELECT INTO");
+      }
+    }
+    return Kind.READ;
+  }
+
+  /** Whether FOR UPDATE, or the like, begins here. */
+  static boolean locks(List<Token> tokens, int at) {
+    return tokens.get(at).is("FOR")
+        && at + 1 < tokens.size()
+        && Stream.of("UPDATE", "SHARE", "NO", "KEY").anyMatch(tokens.get(at + 1)::is);
+  }
+
+  public static boolean says(List<Token> tokens, String word, String next) {
+    return IntStream.range(1, tokens.size())
+        .anyMatch(i -> tokens.get(i - 1).is(word) && tokens.get(i).is(next));
+  }
+}

@@ -1,0 +1,54 @@
+package dev.lockstep.sql.reader.release6.server.determinism;
+
+import org.jspecify.annotations.NullMarked;
+
+/** Something that a statement may do, itself or through defaults, views, functions and triggers. */
+@NullMarked
+public enum Trait {
+  /** It reads the transaction's time. */
+  TIME,
+  /** It draws random values. */
+  CHANCE,
+  /** It draws from a sequence. */
+  DRAWS,
+  /** It calls {@code setval}. */
+  SETS_SEQUENCE,
+  /** It reads the position of a sequence. */
+  READS_SEQUENCE,
+  /** It writes rows. */
+  WRITES,
+  /** It runs a function or trigger of the application. */
+  CODE,
+  /** It uses a value that may differ between replicas. */
+  LOCAL,
+  /** It reads the catalogue. */
+  CATALOG,
+  /** Its result may depend on the physical order of rows. */
+  ORDERED,
+  /** It calls a function that returns rows. */
+  ROWS,
+  /** It has a text such as 'today', which PostgreSQL may read as a time of its own clock. */
+  TIME_TEXT,
+  /** The types and functions that the engine resolves do not prove it deterministic. */
+  UNPROVED,
+  /**
+   * It needs its session: for an advisory lock, a notification, {@code currval} or {@code SKIP
+   * LOCKED}.
+   */
+  SESSION,
+  /** It calls {@code currval} or {@code lastval}. */
+  RECALLS,
+  /**
+   * It runs a block that catches errors, after which the engine forgets the tables that the block
+   * has read.
+   */
+  CATCHES,
+  /** It is {@code LOCK TABLE}. */
+  LOCKS_TABLE,
+  /** It skips locked rows. */
+  SKIPS,
+  /** It calls a function that leaves statements to the session; see {@link FunctionBodies}. */
+  EXECUTES_LATER,
+  /** Its text tells how many values it draws, so they can be passed as parameters. */
+  COUNTED
+}

@@ -1,0 +1,443 @@
+package dev.lockstep.sql.reader.release6.server.engine;
+
+import dev.lockstep.sql.reader.release6.message.SessionScope;
+import dev.lockstep.sql.reader.release6.message.SqlColumn;
+import dev.lockstep.sql.reader.release6.message.SqlDescription;
+import dev.lockstep.sql.reader.release6.message.SqlParameter;
+import dev.lockstep.sql.reader.release6.message.SqlResult;
+import dev.lockstep.sql.reader.release6.message.SqlRows;
+import dev.lockstep.sql.reader.release6.message.SqlStatement;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.ParameterMetaData;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.postgresql.util.PSQLWarning;
+import org.postgresql.util.ServerErrorMessage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A connection with the statements that were prepared on it. One thread at a time, but for {@link
+ * #cancel}.
+ */
+final class JdbcConnection {
+  private static final Logger LOG = LoggerFactory.getLogger(JdbcConnection.class);
+  private static final int STATEMENTS_MAX = 256;
+
+  private record Key(String sql, SqlStatement.Keys keys) {}
+
+  private record Prepared(PreparedStatement statement, List<SqlColumn> columnsOrNull) {}
+
+  private final JdbcEngine engine;
+  private final Connection jdbc;
+  private final Map<Key, Prepared> prepared = new LinkedHashMap<>(16, 0.75f, true);
+  private String schema = "";
+  private String plannedFor = "";
+  private volatile Statement running;
+  private Consumer<ServerErrorMessage> listenerOrNull;
+
+  /** The savepoint that stands for its transaction within an {@link OuterTransaction}. */
+  private final String savepointOrNull;
+
+  JdbcConnection(JdbcEngine engine, Connection jdbc) {
+    this(engine, jdbc, null);
+  }
+
+  JdbcConnection(JdbcEngine engine, Connection jdbc, String savepointOrNull) {
+    this.savepointOrNull = savepointOrNull;
+    this.engine = engine;
+    this.jdbc = jdbc;
+  }
+
+  Connection jdbc() {
+    return jdbc;
+  }
+
+  JdbcEngine engine() {
+    return engine;
+  }
+
+  /** Names without a schema are sought there from now on. Within a transaction or before one. */
+  void useSchema(String wanted) throws SQLException {
+    String effective = effective(wanted);
+    if (!effective.equals(schema)) {
+      closeStatements();
+      if (SessionScope.isOne(effective)) {
+        runUncancelled("SET search_path = " + PostgresSettings.path(effective));
+      } else {
+        jdbc.setSchema(effective);
+      }
+      schema = effective;
+    }
+  }
+
+  private String effective(String wanted) {
+    return wanted.isEmpty() ? engine.dialect().defaultSchema() : SessionScope.namesOf(wanted);
+  }
+
+  /** An engine may have returned to another schema. */
+  void forgetSchema() {
+    schema = "";
+  }
+
+  void run(String sql) throws SQLException {
+    try (Statement statement = jdbc.createStatement()) {
+      running = statement;
+      statement.execute(sql);
+    } finally {
+      running = null;
+    }
+  }
+
+  /** The same with what comes in every transaction, and is not to be parsed each time. */
+  void runPrepared(String sql) throws SQLException {
+    prepare(sql, SqlStatement.Keys.NONE).statement.execute();
+  }
+
+  /** The same with values. */
+  void runPrepared(String sql, List<Object> values) throws SQLException {
+    PreparedStatement statement = prepare(sql, SqlStatement.Keys.NONE).statement;
+    for (int i = 0; i < values.size(); i++) {
+      statement.setObject(i + 1, values.get(i));
+    }
+    statement.execute();
+  }
+
+  /** Until the transaction ends, this hears what PostgreSQL says during {@link #execute}. */
+  void listen(Consumer<ServerErrorMessage> listener) {
+    listenerOrNull = listener;
+  }
+
+  private void takeNotices(Statement statement) throws SQLException {
+    if (statement.isClosed()) {
+      return;
+    } else if (listenerOrNull != null) {
+      for (SQLWarning each = statement.getWarnings(); each != null; each = each.getNextWarning()) {
+        if (each instanceof PSQLWarning own && own.getServerErrorMessage() != null) {
+          listenerOrNull.accept(own.getServerErrorMessage());
+        }
+      }
+    }
+    statement.clearWarnings();
+  }
+
+  private Prepared prepare(String sql, SqlStatement.Keys keys) throws SQLException {
+    Key key = new Key(sql, keys);
+    Prepared known = prepared.get(key);
+    if (known != null) {
+      return known;
+    }
+    PreparedStatement statement =
+        !keys.wanted()
+            ? jdbc.prepareStatement(sql)
+            : keys.columns().isEmpty()
+                ? jdbc.prepareStatement(sql, Statement.RETURN_GENERATED_KEYS)
+                : jdbc.prepareStatement(sql, keys.columns().toArray(new String[0]));
+    Prepared made = new Prepared(statement, null);
+    prepared.put(key, made);
+    if (prepared.size() > STATEMENTS_MAX) {
+      Key oldest = prepared.keySet().iterator().next();
+      close(prepared.remove(oldest));
+    }
+    return made;
+  }
+
+  SqlResult execute(String sql, List<SqlParameter> parameters, int maxRows, SqlStatement.Keys keys)
+      throws SQLException {
+    return execute(sql, parameters, maxRows, keys, false);
+  }
+
+  /** The same with the values of a {@link SessionScope}, if they are wanted as text. */
+  SqlResult execute(
+      String sql,
+      List<SqlParameter> parameters,
+      int maxRows,
+      SqlStatement.Keys keys,
+      boolean asText)
+      throws SQLException {
+    Prepared known = prepare(sql, keys);
+    PreparedStatement statement = known.statement;
+    try {
+      running = statement;
+      statement.setMaxRows(maxRows);
+      JdbcParameters.bind(statement, parameters);
+      if (statement.execute()) {
+        try (ResultSet results = statement.getResultSet()) {
+          List<SqlColumn> columns = known.columnsOrNull;
+          if (columns == null || !JdbcRows.haveTypes(results.getMetaData(), columns)) {
+            columns = JdbcRows.columns(results.getMetaData());
+            prepared.put(new Key(sql, keys), new Prepared(statement, columns));
+          }
+          return SqlResult.ofRows(read(results, columns, asText));
+        }
+      }
+      long count = Math.max(0, statement.getLargeUpdateCount());
+      SqlRows generated = null;
+      if (keys.wanted()) {
+        try (ResultSet results = statement.getGeneratedKeys()) {
+          List<SqlColumn> columns = JdbcRows.columns(results.getMetaData());
+          generated = columns.isEmpty() ? null : read(results, columns, asText);
+        }
+      }
+      return new SqlResult(null, count, generated);
+    } finally {
+      running = null;
+      takeNotices(statement);
+    }
+  }
+
+  /** Executes a change once with each list of values; returns how many rows each changed. */
+  long[] executeBatch(String sql, List<List<SqlParameter>> values) throws SQLException {
+    return executeBatch(prepare(sql, SqlStatement.Keys.NONE).statement, values);
+  }
+
+  private long[] executeBatch(PreparedStatement statement, List<List<SqlParameter>> values)
+      throws SQLException {
+    try {
+      running = statement;
+      statement.setMaxRows(0);
+      statement.clearBatch();
+      for (List<SqlParameter> parameters : values) {
+        JdbcParameters.bind(statement, parameters);
+        statement.addBatch();
+      }
+      return statement.executeLargeBatch();
+    } finally {
+      running = null;
+      takeNotices(statement);
+    }
+  }
+
+  /** The same for a change whose last returned column is a BIGINT; their sum follows the counts. */
+  long[] executeBatchAndSum(
+      String sql, List<List<SqlParameter>> values, EngineTransaction.RowConsumer consumer)
+      throws SQLException {
+    PreparedStatement statement = prepare(sql, SqlStatement.Keys.GENERATED).statement;
+    long[] result = Arrays.copyOf(executeBatch(statement, values), values.size() + 1);
+    try (ResultSet returned = statement.getGeneratedKeys()) {
+      while (returned.next()) {
+        Object[] row = new Object[returned.getMetaData().getColumnCount()];
+        for (int i = 0; i < row.length; i++) {
+          row[i] = returned.getString(i + 1);
+        }
+        result[values.size()] += returned.getLong(row.length);
+        consumer.accept(row);
+      }
+    }
+    return result;
+  }
+
+  private SqlRows read(ResultSet results, List<SqlColumn> columns, boolean asText)
+      throws SQLException {
+    if (columns.isEmpty() && engine.followsVersion2()) {
+      throw new SQLException("the result has no columns; select at least one value", "0A000");
+    }
+    return JdbcRows.read(
+        results,
+        asText || isNested() ? engine.withCurrentTypes(results, columns) : columns,
+        engine.followsVersion2(),
+        asText);
+  }
+
+  /** Takes a column of the current row. */
+  interface Reader {
+    Object read(ResultSet row, int column) throws SQLException;
+  }
+
+  void forEachRow(String sql, Reader reader, EngineTransaction.RowConsumer consumer)
+      throws SQLException {
+    try (PreparedStatement statement = jdbc.prepareStatement(sql)) {
+      running = statement;
+      statement.setFetchSize(RowBatches.FETCH_ROWS_MIN);
+      long longestRow = 0;
+      try (ResultSet results = statement.executeQuery()) {
+        int columns = results.getMetaData().getColumnCount();
+        while (results.next()) {
+          Object[] row = new Object[columns];
+          for (int i = 0; i < columns; i++) {
+            row[i] = reader.read(results, i + 1);
+          }
+          long bytes = RowBatches.bytesOf(row);
+          if (bytes > longestRow) {
+            longestRow = bytes;
+            results.setFetchSize(RowBatches.fetchSize(longestRow));
+          }
+          consumer.accept(row);
+        }
+      }
+    } finally {
+      running = null;
+    }
+  }
+
+  /** Starts a query whose rows are read over several steps. Closing them closes the statement. */
+  ResultSet openCursor(String sql) throws SQLException {
+    Statement statement = jdbc.createStatement();
+    try {
+      running = statement;
+      statement.closeOnCompletion();
+      statement.setFetchSize(100);
+      return statement.executeQuery(sql);
+    } finally {
+      running = null;
+    }
+  }
+
+  SqlDescription describe(String sql) throws SQLException {
+    try (PreparedStatement statement = jdbc.prepareStatement(sql)) {
+      List<SqlDescription.Parameter> parameters = new ArrayList<>();
+      ParameterMetaData takes = statement.getParameterMetaData();
+      for (int i = 1; i <= takes.getParameterCount(); i++) {
+        parameters.add(
+            new SqlDescription.Parameter(
+                takes.getParameterType(i),
+                String.valueOf(takes.getParameterTypeName(i)),
+                String.valueOf(takes.getParameterClassName(i)),
+                takes.getPrecision(i),
+                takes.getScale(i),
+                takes.isNullable(i)));
+      }
+      return new SqlDescription(
+          statement.getMetaData() == null ? null : JdbcRows.columns(statement.getMetaData()),
+          parameters);
+    }
+  }
+
+  SqlRows metadata(String method, List<SqlParameter> arguments) throws SQLException {
+    for (Method each : DatabaseMetaData.class.getMethods()) {
+      if (each.getName().equals(method)
+          && each.getReturnType() == ResultSet.class
+          && each.getParameterCount() == arguments.size()) {
+        try (ResultSet results =
+            (ResultSet) each.invoke(jdbc.getMetaData(), arguments(each, arguments))) {
+          return read(results, JdbcRows.columns(results.getMetaData()), false);
+        } catch (InvocationTargetException e) {
+          throw e.getCause() instanceof SQLException cause
+              ? cause
+              : new SQLException("the database cannot answer " + method, "0A000");
+        } catch (IllegalAccessException | RuntimeException e) {
+          throw new SQLException(method + " was given arguments of other types", "22023", e);
+        }
+      }
+    }
+    throw new SQLException(
+        "a database has no method " + method + " with " + arguments.size() + " arguments", "0A000");
+  }
+
+  private static Object[] arguments(Method method, List<SqlParameter> given) {
+    Object[] arguments = new Object[given.size()];
+    for (int i = 0; i < arguments.length; i++) {
+      Object value = given.get(i).valueOrNull();
+      Class<?> type = method.getParameterTypes()[i];
+      if (value instanceof Object[] array && type == String[].class) {
+        value = Arrays.copyOf(array, array.length, String[].class);
+      } else if (value instanceof Object[] array && type == int[].class) {
+        value = Arrays.stream(array).mapToInt(each -> (Integer) each).toArray();
+      }
+      arguments[i] = value;
+    }
+    return arguments;
+  }
+
+  /** Ends the statement that runs, if one does. Any thread. */
+  void cancel() {
+    Statement now = running;
+    if (now != null) {
+      try {
+        now.cancel();
+      } catch (SQLException e) {
+        LOG.debug("a statement that ended by itself could not be cancelled", e);
+      }
+    }
+  }
+
+  /** A nested one does not know for which settings those before it have planned. */
+  void discardPlansUnlessFor(String settings) throws SQLException {
+    if (isNested() || !settings.equals(plannedFor)) {
+      runUncancelled("DISCARD PLANS");
+      plannedFor = settings;
+    }
+  }
+
+  boolean isNested() {
+    return savepointOrNull != null;
+  }
+
+  private void runUncancelled(String sql) throws SQLException {
+    try (Statement statement = jdbc.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+
+  void commit() throws SQLException {
+    if (isNested()) {
+      runUncancelled("RELEASE " + savepointOrNull + "; SAVEPOINT " + savepointOrNull);
+    } else {
+      jdbc.commit();
+    }
+  }
+
+  /** Rolls back; whether the connection is still of use. */
+  boolean rollbackQuietly() {
+    try {
+      if (isNested()) {
+        runUncancelled("ROLLBACK TO " + savepointOrNull);
+      } else if (jdbc.getAutoCommit()) {
+        jdbc.setAutoCommit(false);
+      } else {
+        jdbc.rollback();
+      }
+      return true;
+    } catch (SQLException e) {
+      LOG.debug("a connection that cannot roll back is dropped", e);
+      return false;
+    }
+  }
+
+  /** Closes the prepared statements with this text. */
+  void forget(String sql) {
+    for (Key key : List.copyOf(prepared.keySet())) {
+      if (key.sql.equals(sql)) {
+        close(prepared.remove(key));
+      }
+    }
+  }
+
+  private void closeStatements() {
+    prepared.values().forEach(JdbcConnection::close);
+    prepared.clear();
+  }
+
+  private static void close(Prepared prepared) {
+    try {
+      prepared.statement.close();
+    } catch (SQLException e) {
+      LOG.debug("a prepared statement cannot be closed", e);
+    }
+  }
+
+  void discard() {
+    try {
+      if (isNested()) {
+        closeStatements();
+        runUncancelled("RELEASE " + savepointOrNull);
+      } else {
+        jdbc.close();
+      }
+    } catch (SQLException e) {
+      LOG.debug("a connection cannot be closed", e);
+    }
+  }
+}

@@ -1,0 +1,506 @@
+package dev.lockstep.sql.reader.release6.server.engine;
+
+import dev.lockstep.sql.reader.release6.message.Ability;
+import dev.lockstep.sql.reader.release6.message.SessionScope;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Version 2 of the SQL rules on PostgreSQL. Time and random numbers come from functions that read
+ * settings of the transaction. A trigger on every table records written rows when it is asked to.
+ */
+@NullMarked
+final class PostgresControl implements EngineControl {
+  private static final String INSTALL =
+      """
+      CREATE UNLOGGED TABLE @.written (relation oid, sign int, content text);
+      CREATE FUNCTION @.record() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+        IF TG_OP <> 'INSERT' THEN INSERT INTO @.written VALUES (TG_RELID, -1, OLD::text); END IF;
+        IF TG_OP <> 'DELETE' THEN INSERT INTO @.written VALUES (TG_RELID, 1, NEW::text); END IF;
+        RETURN NULL;
+      END $$;
+      CREATE FUNCTION @.now() RETURNS timestamptz STABLE LANGUAGE sql
+        AS $$ SELECT pg_catalog.current_setting('lockstep.time')::timestamptz $$;
+      CREATE FUNCTION @.transaction_timestamp() RETURNS timestamptz STABLE LANGUAGE sql
+        AS 'SELECT @.now()';
+      CREATE FUNCTION @.statement_timestamp() RETURNS timestamptz STABLE LANGUAGE sql
+        AS 'SELECT @.now()';
+      CREATE FUNCTION @."current_timestamp"(int DEFAULT 6) RETURNS timestamptz STABLE LANGUAGE sql
+        AS 'SELECT pg_catalog.timestamptz(@.now(), least($1, 6))';
+      CREATE FUNCTION @."localtimestamp"(int DEFAULT 6) RETURNS timestamp STABLE LANGUAGE sql
+        AS 'SELECT pg_catalog."timestamp"(@.now()::timestamp, least($1, 6))';
+      CREATE FUNCTION @."current_time"(int DEFAULT 6) RETURNS timetz STABLE LANGUAGE sql
+        AS 'SELECT pg_catalog.timetz(@.now()::timetz, least($1, 6))';
+      CREATE FUNCTION @."localtime"(int DEFAULT 6) RETURNS time STABLE LANGUAGE sql
+        AS 'SELECT pg_catalog."time"(@.now()::time, least($1, 6))';
+      CREATE FUNCTION @."current_date"() RETURNS date STABLE LANGUAGE sql
+        AS 'SELECT @.now()::date';
+      CREATE FUNCTION @.next_hash() RETURNS text VOLATILE LANGUAGE sql AS $$
+        SELECT pg_catalog.set_config('lockstep.seed', pg_catalog.encode(pg_catalog.sha256(
+            pg_catalog.convert_to(pg_catalog.current_setting('lockstep.seed'), 'UTF8')), 'hex'), true) $$;
+      CREATE FUNCTION @.seed_row(text) RETURNS boolean VOLATILE LANGUAGE sql AS $$
+        SELECT pg_catalog.set_config('lockstep.seed',
+            pg_catalog.current_setting('lockstep.statement_seed') || $1, true) IS NOT NULL $$;
+      CREATE FUNCTION @.random() RETURNS float8 VOLATILE LANGUAGE sql AS $$
+        SELECT ('x' || pg_catalog.left(@.next_hash(), 13))::bit(52)::int8 / 4503599627370496::float8 $$;
+      CREATE FUNCTION @.gen_random_uuid() RETURNS uuid VOLATILE LANGUAGE plpgsql AS $$
+        DECLARE h text := @.next_hash();
+        BEGIN RETURN (substr(h, 1, 12) || '4' || substr(h, 14, 3)
+            || translate(substr(h, 17, 1), '01234567cdef', '89ab89ab89ab') || substr(h, 18, 15))::uuid;
+        END $$;
+      CREATE FUNCTION @.uuid_generate_v4() RETURNS uuid VOLATILE LANGUAGE sql
+        AS 'SELECT @.gen_random_uuid()'
+      """
+          .replace("@", OWN_SCHEMA);
+
+  /** Functions that are not immutable only because they follow settings that Lockstep fixes. */
+  static final Set<String> FIXED_BY_SETTINGS =
+      Set.of(
+          """
+          to_char to_date to_timestamp to_number date_trunc date_part extract timezone date time
+          timetz timestamp timestamptz interval make_timestamptz overlaps concat concat_ws format
+          length convert_from convert_to quote_literal quote_nullable array_to_string to_json
+          to_jsonb row_to_json array_to_json json_build_object json_build_array jsonb_build_object
+          jsonb_build_array to_tsvector to_tsquery plainto_tsquery phraseto_tsquery
+          websearch_to_tsquery numeric money text name varchar pg_typeof"""
+              .split("\\s+"));
+
+  private static final String FUNCTIONS =
+      """
+      SELECT proname, CASE WHEN prorettype = 'trigger'::regtype THEN 'LOCAL'
+          WHEN provolatile = 'v' THEN 'VOLATILE' WHEN prokind IN ('a', 'w') THEN 'AGGREGATE'
+          WHEN proretset THEN 'ROWS' WHEN provolatile = 's' THEN 'LOCAL' ELSE 'PURE' END
+      FROM pg_proc WHERE pronamespace = 'pg_catalog'::regnamespace""";
+
+  private static final Pattern OWN_CALL =
+      Pattern.compile(OWN_SCHEMA + "\\.(?:\"([a-z_]+)\"(?:\\(\\))?)?");
+
+  private static final Pattern RENAMES_LABEL = Pattern.compile("(?is)\\bRENAME\\b.*\\bVALUE\\b");
+
+  /**
+   * What transactions need of the schema.
+   *
+   * @param placedByOid see {@link EngineControl#placedByOid}
+   */
+  record Layout(
+      Map<String, TableInfo> tables,
+      DatabaseSchema schema,
+      Set<String> partitioned,
+      LockTargets locks,
+      Map<String, String> placedByOid) {
+    static final Layout EMPTY =
+        new Layout(
+            Map.of(),
+            DatabaseSchema.empty(),
+            Set.of(),
+            new LockTargets(DatabaseSchema.empty(), List.of()),
+            Map.of());
+
+    /**
+     * The table through which rows are written that were read from this one, with their columns.
+     */
+    TableInfo destination(TableInfo table) {
+      TableInfo whole = tables.get(placedByOid.getOrDefault(table.qualified(), ""));
+      if (whole == null) {
+        return table;
+      }
+      List<TableInfo.Column> columns =
+          table.columns().stream()
+              .flatMap(
+                  own -> whole.columns().stream().filter(each -> each.name().equals(own.name())))
+              .toList();
+      return new TableInfo(whole.schema(), whole.name(), columns, whole.primaryKey());
+    }
+
+    String root(String table) {
+      return locks.whole(table, RowLock.Mode.WRITE).table();
+    }
+  }
+
+  private final PostgresEngine engine;
+  private @Nullable JdbcConnection kept;
+
+  /** What version 1 of the rules allowed and this one does not; it must not block other changes. */
+  private Set<String> inherited = Set.of();
+
+  private final Map<String, FunctionKind> functions = new ConcurrentHashMap<>();
+  private final Set<String> catalog = ConcurrentHashMap.newKeySet();
+  private volatile Layout layout = Layout.EMPTY;
+  private volatile Map<Long, Boolean> provedFunctions = Map.of();
+  private volatile @Nullable PostgresHazards hazards;
+  private volatile @Nullable PostgresStoredTypes storedTypes;
+
+  /**
+   * The versions whose objects it has. While a checkpoint loads, it has those of 4 and 5 before
+   * those of 3.
+   */
+  private final Set<Integer> installed = ConcurrentHashMap.newKeySet();
+
+  private final PostgresWorkspaces workspaces;
+  private volatile @Nullable PostgresLoadability loadability;
+  private volatile PostgresNames names = PostgresNames.NONE;
+
+  PostgresControl(PostgresEngine engine) {
+    this.engine = engine;
+    workspaces = new PostgresWorkspaces(engine, this);
+  }
+
+  Layout layout() {
+    return layout;
+  }
+
+  boolean has(Ability ability) {
+    return installed.contains(ability.since());
+  }
+
+  /** Of the schema at the last {@link #refresh}. */
+  PostgresHazards hazards() {
+    return Objects.requireNonNull(hazards);
+  }
+
+  /** The database is emptied. */
+  void forget() {
+    installed.clear();
+    layout = Layout.EMPTY;
+    close();
+  }
+
+  interface Work<T> {
+    T on(JdbcConnection connection) throws SQLException;
+  }
+
+  /** In one transaction, with only the catalogue in the search path. */
+  private <T> T transaction(Work<T> work) throws SQLException {
+    return transactionInDefaultSchema(
+        connection -> {
+          connection.runPrepared("SET LOCAL search_path = pg_catalog");
+          return work.on(connection);
+        });
+  }
+
+  /** The connection stays open, because planning a catalogue query costs more than running it. */
+  synchronized <T> T transactionInDefaultSchema(Work<T> work) throws SQLException {
+    PostgresOuterTransaction outer = outer();
+    if (outer != null) {
+      JdbcConnection nested = outer.nested();
+      try {
+        T result = work.on(nested);
+        nested.commit();
+        return result;
+      } finally {
+        nested.rollbackQuietly();
+        nested.discard();
+      }
+    }
+    JdbcConnection connection = kept == null ? new JdbcConnection(engine, engine.connect()) : kept;
+    kept = connection;
+    try {
+      T result = work.on(connection);
+      connection.jdbc().commit();
+      return result;
+    } finally {
+      if (!connection.rollbackQuietly()) {
+        close();
+      }
+    }
+  }
+
+  synchronized void close() {
+    workspaces.applier().close();
+    if (kept != null) {
+      kept.discard();
+      kept = null;
+    }
+  }
+
+  @Override
+  public void install(List<Change> earlier) throws SQLException {
+    engine.followVersion2(true);
+    transaction(
+        connection -> {
+          connection.run(INSTALL);
+          PostgresCatalog.each(
+              connection.jdbc(),
+              FUNCTIONS,
+              row -> {
+                FunctionKind kind = FunctionKind.valueOf(row.getString(2));
+                boolean fixed =
+                    kind == FunctionKind.LOCAL && FIXED_BY_SETTINGS.contains(row.getString(1));
+                functions.merge(
+                    row.getString(1),
+                    fixed ? FunctionKind.PURE : kind,
+                    (one, other) -> one.compareTo(other) > 0 ? one : other);
+              });
+          PostgresCatalog.each(
+              connection.jdbc(),
+              "SELECT relname FROM pg_class WHERE relnamespace = 'pg_catalog'::regnamespace",
+              row -> catalog.add(row.getString(1)));
+          inherited = PostgresCatalog.forbidden(connection.jdbc());
+          provedFunctions = PostgresTrees.functions(connection.jdbc());
+          return catalog.add("information_schema");
+        });
+  }
+
+  @Override
+  public void installVersion3() {
+    installed.add(3);
+  }
+
+  @Override
+  public void installVersion4() throws SQLException {
+    close(); // with the temporary objects that earlier rules accepted
+    provedFunctions =
+        transaction(
+            connection -> {
+              connection.run(PostgresLoadability.INSTALL + "; " + PostgresSettings.INSTALL);
+              return PostgresTrees.functions(connection.jdbc());
+            });
+    installed.add(4);
+  }
+
+  @Override
+  public boolean isVersion4() {
+    return installed.contains(4);
+  }
+
+  @Override
+  public void installVersion5() throws SQLException {
+    provedFunctions =
+        transaction(
+            connection -> {
+              connection.run(PostgresSessionFunctions.INSTALL);
+              return PostgresTrees.functions(connection.jdbc());
+            });
+    installed.add(5);
+  }
+
+  @Override
+  public boolean isVersion5() {
+    return installed.contains(5);
+  }
+
+  @Override
+  public PostgresWorkspaces workspaces() {
+    return workspaces;
+  }
+
+  @Override
+  public OuterTransaction beginOuter() throws SQLException {
+    return engine.beginOuter();
+  }
+
+  @Nullable PostgresOuterTransaction outer() {
+    return engine.outerOrNull();
+  }
+
+  @Override
+  public Map<String, String> objects() throws SQLException {
+    return transaction(connection -> PostgresObjects.read(connection.jdbc()));
+  }
+
+  PostgresNames names() {
+    return names;
+  }
+
+  @Override
+  public boolean isView(String name) {
+    return names.views().contains(name);
+  }
+
+  @Override
+  public boolean affectsRows(Map<String, String> settings) {
+    return SessionScope.hasZone(settings)
+        || (names.hasIntervals() && settings.containsKey("intervalstyle"));
+  }
+
+  @Override
+  public DatabaseLocale locale() throws SQLException {
+    return transaction(connection -> DatabaseLocale.ofPostgres(connection.jdbc()));
+  }
+
+  @Override
+  public Map<String, String> placedByOid() {
+    return layout.placedByOid();
+  }
+
+  @Override
+  public void probe(Change change) throws SQLException {
+    transaction(
+        connection -> {
+          enter(connection, change);
+          refuseTimeTexts(connection, Objects.requireNonNull(change.probe()));
+          leave(connection, change);
+          return change;
+        });
+  }
+
+  private static void enter(JdbcConnection connection, Change change) throws SQLException {
+    String schema =
+        change.schema().isEmpty() ? Dialect.POSTGRESQL.defaultSchema() : change.schema();
+    PostgresCatalog.position(connection.jdbc(), change.positions());
+    connection.run(PostgresTransactionControl.context(change.timeMicros(), change.seed()));
+    connection.run("SET LOCAL search_path = " + PostgresSettings.path(schema));
+    if (SessionScope.isOne(schema)) {
+      PostgresSettings.apply(connection, SessionScope.settingsOf(schema));
+    }
+  }
+
+  private static void leave(JdbcConnection connection, Change change) throws SQLException {
+    if (SessionScope.isOne(change.schema())) {
+      PostgresSettings.apply(connection, Map.of());
+    }
+  }
+
+  @Override
+  public void define(Change change, String withoutRows) throws SQLException {
+    execute(change, true);
+  }
+
+  @Override
+  public void redefine(Change change) throws SQLException {
+    execute(change, false);
+  }
+
+  private void execute(Change change, boolean checked) throws SQLException {
+    engine.noteDeferral(change.sql());
+    transaction(
+        connection -> {
+          PostgresOuterTransaction outer = outer();
+          if (outer != null) {
+            outer.checkApplied();
+          }
+          enter(connection, change);
+          executeWithBodies(connection, change.sql());
+          leave(connection, change);
+          if (checked) {
+            connection.run("SET LOCAL search_path = pg_catalog");
+            PostgresCatalog.check(connection.jdbc(), inherited);
+            if (has(Ability.PROVED_STATEMENTS)) {
+              new PostgresHazards(connection.jdbc(), provedFunctions)
+                  .refuseNewSince(hazards(), change.sql());
+            }
+            if (RENAMES_LABEL.matcher(change.sql()).find()) {
+              PostgresCatalog.recheckRows(connection.jdbc(), any -> true);
+            }
+            if (has(Ability.PROVED_STATEMENTS)) {
+              Objects.requireNonNull(storedTypes).recheckChanged(connection.jdbc());
+            }
+            if (has(Ability.LOADABLE_ROWS)) {
+              Objects.requireNonNull(loadability).recheckChanged(connection);
+            }
+          }
+          return change;
+        });
+    // The driver caches names of types and columns, and PL/pgSQL their types, for each connection.
+    engine.dropIdle();
+  }
+
+  /** A dump defines functions before the tables that their bodies use. */
+  private static void executeWithBodies(JdbcConnection connection, String sql) throws SQLException {
+    connection.run("SAVEPOINT lockstep_bodies");
+    try {
+      connection.run(sql);
+    } catch (SQLException e) {
+      if (!Set.of("42P01", "42883", "42704").contains(String.valueOf(e.getSQLState()))) {
+        throw e;
+      }
+      connection.run("ROLLBACK TO lockstep_bodies; SET LOCAL check_function_bodies = off");
+      connection.run(sql);
+    }
+  }
+
+  private void refuseTimeTexts(JdbcConnection connection, String probe) throws SQLException {
+    connection.run("SAVEPOINT lockstep_probe");
+    try {
+      connection.run(probe);
+    } catch (SQLException e) {
+      if ("22007".equals(e.getSQLState())) {
+        throw new SQLException(
+            "a time such as 'now' or 'today' in a definition is fixed by each replica's own clock; write CURRENT_TIMESTAMP or CURRENT_DATE",
+            "0A000",
+            e);
+      } else if (engine.kindOf(e) != Engine.FailureKind.STATEMENT) {
+        throw e; // the probe has not finished, and may refuse the definition on other replicas
+      }
+    }
+    connection.run("ROLLBACK TO lockstep_probe");
+  }
+
+  @Override
+  public DatabaseSchema refresh(List<TableInfo> tables) throws SQLException {
+    return transaction(
+        connection -> {
+          if (has(Ability.LOADABLE_ROWS)) {
+            PostgresLoadability now = new PostgresLoadability(connection.jdbc());
+            now.adjustTriggers(connection);
+            loadability = now;
+            names = PostgresNames.read(connection.jdbc());
+          }
+          for (Map.Entry<String, Boolean> each :
+              PostgresCatalog.unrecorded(connection.jdbc()).entrySet()) {
+            connection.run(
+                each.getValue()
+                    ? "CREATE TRIGGER "
+                        + OWN_SCHEMA
+                        + " AFTER INSERT OR UPDATE OR DELETE ON "
+                        + each.getKey()
+                        + " FOR EACH ROW WHEN (current_setting('lockstep.recording', true) = 'on') EXECUTE FUNCTION "
+                        + OWN_SCHEMA
+                        + ".record()"
+                    : "ALTER TABLE " + each.getKey() + " ENABLE TRIGGER " + OWN_SCHEMA);
+          }
+          if (has(Ability.COMMITTEE)) {
+            workspaces.refresh(connection.jdbc());
+          }
+          Map<String, TableInfo> byName = new HashMap<>();
+          DatabaseSchema schema = PostgresCatalog.schema(connection.jdbc());
+          for (TableInfo table : tables) {
+            List<String> key = schema.hasDeferrableKey(table) ? List.of() : table.primaryKey();
+            byName.put(
+                table.qualified(),
+                new TableInfo(table.schema(), table.name(), table.columns(), key));
+          }
+          hazards = new PostgresHazards(connection.jdbc(), provedFunctions);
+          storedTypes = new PostgresStoredTypes(connection.jdbc());
+          layout =
+              new Layout(
+                  byName,
+                  schema,
+                  PostgresCatalog.partitioned(connection.jdbc()),
+                  new LockTargets(schema, tables),
+                  hazards().placedByOid(schema));
+          return schema;
+        });
+  }
+
+  @Override
+  public Map<String, SequenceState> sequences() throws SQLException {
+    return transaction(connection -> PostgresCatalog.sequences(connection.jdbc()));
+  }
+
+  @Override
+  public FunctionKind function(String name) {
+    return functions.getOrDefault(name, FunctionKind.NONE);
+  }
+
+  @Override
+  public boolean isCatalog(String name) {
+    return catalog.contains(name);
+  }
+
+  @Override
+  public String withoutOwnFunctions(String text) {
+    return OWN_CALL
+        .matcher(text)
+        .replaceAll(call -> call.group(1) == null ? "" : call.group(1).toUpperCase(Locale.ROOT));
+  }
+}

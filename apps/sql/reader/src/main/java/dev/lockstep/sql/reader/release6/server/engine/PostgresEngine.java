@@ -1,0 +1,409 @@
+package dev.lockstep.sql.reader.release6.server.engine;
+
+import dev.lockstep.sql.reader.release6.message.Ability;
+import dev.lockstep.sql.reader.release6.message.SqlColumn;
+import dev.lockstep.sql.server.engine.PostgresServer;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.h2.schema.Sequence;
+import org.postgresql.Driver;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.core.QueryExecutor;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
+
+/**
+ * A database of a PostgreSQL server that belongs to this replica alone. Traps that it takes care
+ * of: after any error nothing more can be done, and a COMMIT rolls back without saying so.
+ */
+public final class PostgresEngine extends JdbcEngine {
+  /**
+   * The server's sources that read and write its files. What fails there fails on this machine
+   * only, though a quota is reported as an internal error, and a read-only disk as a lack of
+   * rights.
+   */
+  private static final Set<String> FILE_ACCESS = Set.of("md.c", "fd.c", "buffile.c", "slru.c");
+
+  /** A schema that says that the database may be cleared. */
+  private static final String MARK = EngineControl.OWN_SCHEMA;
+
+  private final String url;
+  private final PostgresServer serverOrNull;
+  private final Properties properties = new Properties();
+  private final PostgresControl control = new PostgresControl(this);
+  private volatile boolean defers;
+  private volatile PostgresOuterTransaction outerOrNull;
+
+  /** By qualified name, the tables with keys that lack their included columns. */
+  private volatile Map<String, TableInfo> sortable = Map.of();
+
+  public PostgresEngine(String url, String user, String password, PostgresServer serverOrNull) {
+    this.url = url;
+    this.serverOrNull = serverOrNull;
+    if (user != null) {
+      properties.put("user", user);
+      properties.put("password", password);
+    }
+    properties.put("tcpKeepAlive", "true");
+    properties.put("prepareThreshold", "1");
+    properties.put("ApplicationName", "lockstep");
+    // Nothing may depend on how the server is configured, or on how work is split.
+    properties.put(
+        "options",
+        "-c TimeZone=UTC -c DateStyle=ISO -c IntervalStyle=postgres"
+            + " -c max_parallel_workers_per_gather=0 -c extra_float_digits=1"
+            + " -c statement_timeout=0 -c idle_in_transaction_session_timeout=0"
+            + " -c jit=off -c synchronous_commit=off -c bytea_output=hex");
+  }
+
+  @Override
+  public Dialect dialect() {
+    return Dialect.POSTGRESQL;
+  }
+
+  @Override
+  Connection connect() throws SQLException {
+    return connect(properties);
+  }
+
+  /** For a connection that outlasts definitions. */
+  Connection connectWithoutCaches() throws SQLException {
+    Properties without = new Properties();
+    without.putAll(properties);
+    without.put("prepareThreshold", "0");
+    without.put("databaseMetadataCacheFields", "0");
+    return connect(without);
+  }
+
+  OuterTransaction beginOuter() throws SQLException {
+    outerOrNull = new PostgresOuterTransaction(this);
+    return outerOrNull;
+  }
+
+  PostgresOuterTransaction outerOrNull() {
+    return outerOrNull;
+  }
+
+  void endOuter() {
+    outerOrNull = null;
+    dropIdle();
+  }
+
+  @Override
+  List<SqlColumn> withCurrentTypes(ResultSet results, List<SqlColumn> columns) throws SQLException {
+    return control.names().ofResult(results, columns);
+  }
+
+  @SuppressWarnings("deprecation") // nothing else lists the types
+  private Connection connect(Properties with) throws SQLException {
+    Connection connection = new Driver().connect(url, with);
+    if (connection == null) {
+      throw new SQLException(
+          url + " is no address of a PostgreSQL database; it begins with jdbc:postgresql:",
+          "08001");
+    }
+    // The driver changes to binary results when a statement comes again, and reads some values
+    // differently then.
+    QueryExecutor wire = connection.unwrap(BaseConnection.class).getQueryExecutor();
+    List.copyOf(wire.getBinaryReceiveOids()).forEach(wire::removeBinaryReceiveOid);
+    if (followsVersion2()) {
+      // The driver sends this JVM's zone, which overrides the option. Logs of version 1 of the SQL
+      // rules were executed in that zone, and must be replayed in it.
+      try (Statement statement = connection.createStatement()) {
+        statement.execute("SET TIME ZONE 'UTC'");
+        // A custom plan folds parameters, and may fail where a warmer connection's plan does not.
+        statement.execute("SET plan_cache_mode = force_generic_plan");
+      }
+    }
+    connection.setAutoCommit(false);
+    connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+    return connection;
+  }
+
+  @Override
+  public FailureKind kindOf(SQLException failure) {
+    String state = failure.getSQLState() == null ? "" : failure.getSQLState();
+    ServerErrorMessage told = toldOrNull(failure);
+    if (told != null && told.getFile() != null && FILE_ACCESS.contains(told.getFile())) {
+      return FailureKind.FATAL;
+    } else if (state.equals("40001") || state.equals("40P01")) {
+      return FailureKind.CONFLICT;
+    } else if (isSurvived(told) && "exec_stmt_raise".equals(told.getRoutine())) {
+      // PL/pgSQL can raise any state, and then the state says nothing about the server.
+      return FailureKind.STATEMENT;
+    } else if (state.equals("55P03")) {
+      return FailureKind.LOCKED;
+    } else if (state.equals("57014")) {
+      return FailureKind.CANCELLED;
+    } else if (state.equals("53200")) {
+      return FailureKind.EXHAUSTED;
+    } else if ((state.equals("XX000") || state.equals("08P01")) && isSurvived(told)) {
+      // A client can bring these about, and must not be able to end all databases with them.
+      return FailureKind.STATEMENT;
+    }
+    boolean fatal =
+        state.startsWith("08")
+            || state.startsWith("53")
+            || state.startsWith("57P")
+            || state.startsWith("58")
+            || state.startsWith("F0")
+            || state.startsWith("XX");
+    return fatal ? FailureKind.FATAL : FailureKind.STATEMENT;
+  }
+
+  @Override
+  public boolean isLockTableFull(SQLException failure) {
+    ServerErrorMessage told = toldOrNull(failure);
+    return told != null && "53200".equals(told.getSQLState()) && "lock.c".equals(told.getFile());
+  }
+
+  /** Whether the server itself says so, and goes on. */
+  private static boolean isSurvived(ServerErrorMessage toldOrNull) {
+    return toldOrNull != null && "ERROR".equals(toldOrNull.getSeverity());
+  }
+
+  private static ServerErrorMessage toldOrNull(SQLException failure) {
+    for (Throwable each = failure; each != null; each = each.getCause()) {
+      if (each instanceof PSQLException told && told.getServerErrorMessage() != null) {
+        return told.getServerErrorMessage();
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public EngineTransaction begin(String schema, Patience patience) throws SQLException {
+    PostgresTransaction transaction =
+        new PostgresTransaction(this, outerOrNull == null ? take() : outerOrNull.nested());
+    try {
+      transaction.start(schema, patience);
+      return transaction;
+    } catch (SQLException e) {
+      transaction.rollback();
+      throw e;
+    }
+  }
+
+  @Override
+  public void define(String schema, String sql) throws SQLException {
+    noteDeferral(sql);
+    super.define(schema, sql);
+  }
+
+  void noteDeferral(String definition) {
+    defers |= definition.toUpperCase(Locale.ROOT).contains("DEFERR");
+  }
+
+  @Override
+  public EngineControl controlOrNull() {
+    return control;
+  }
+
+  @Override
+  TransactionControl controlOf(JdbcConnection connection) {
+    return new PostgresTransactionControl(connection, control);
+  }
+
+  /** Rows whose partition depends on an OID count as rows of the table above it. */
+  @Override
+  String select(TableInfo table) {
+    String own = super.select(sortable.getOrDefault(table.qualified(), table));
+    Map<String, String> placed =
+        control.has(Ability.PROVED_STATEMENTS) ? control.placedByOid() : Map.of();
+    String from = " FROM ONLY " + table.qualified();
+    if (placed.containsKey(table.qualified())) {
+      return own.replace(from, from + " WHERE false");
+    }
+    return placed.containsValue(table.qualified())
+        ? own.replace(from, " FROM " + table.qualified())
+        : own;
+  }
+
+  /** Whether there may be constraints that are checked at the commit. */
+  boolean defers() {
+    return defers;
+  }
+
+  @Override
+  public void clear() throws SQLException {
+    followVersion2(false);
+    control.forget();
+    try (Connection connection = connect();
+        Statement statement = connection.createStatement()) {
+      List<String> schemas = new ArrayList<>();
+      try (ResultSet row =
+          statement.executeQuery(
+              "SELECT nspname FROM pg_namespace WHERE nspname <> 'information_schema'"
+                  + " AND nspname NOT LIKE 'pg\\_%'")) {
+        while (row.next()) {
+          schemas.add(row.getString(1));
+        }
+      }
+      if (!schemas.contains(MARK)) {
+        refuseForeignTables(statement);
+      }
+      for (String schema : schemas) {
+        statement.execute("DROP SCHEMA " + Dialect.quoted(schema) + " CASCADE");
+      }
+      statement.execute("CREATE SCHEMA public");
+      statement.execute("CREATE SCHEMA " + MARK);
+      connection.commit();
+    }
+  }
+
+  /** What somebody keeps in a database must not be lost because its address was given to us. */
+  private void refuseForeignTables(Statement statement) throws SQLException {
+    try (ResultSet row =
+        statement.executeQuery(
+            "SELECT count(*) FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace"
+                + " WHERE c.relkind IN ('r', 'p', 'v', 'm', 'S') AND"
+                + OURS)) {
+      row.next();
+      if (row.getLong(1) > 0) {
+        throw new SQLException(
+            "the database at "
+                + url
+                + " holds tables that are not Lockstep's, and a replica would remove them; give it"
+                + " an empty database of its own",
+            "55006");
+      }
+    }
+  }
+
+  /** The condition that namespace n is the application's. */
+  static final String OURS =
+      " n.nspname NOT IN ('information_schema', '" + MARK + "') AND n.nspname NOT LIKE 'pg\\_%' ";
+
+  private static final String COLUMNS =
+      """
+      SELECT n.nspname, c.relname, a.attname, format_type(a.atttypid, a.atttypmod),
+          pg_get_expr(d.adbin, d.adrelid), a.attidentity, a.attgenerated, a.attnotnull
+      FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid
+          JOIN pg_namespace n ON n.oid = c.relnamespace
+          LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
+      WHERE c.relkind IN ('r', 'p') AND a.attnum > 0 AND NOT a.attisdropped AND"""
+          + OURS
+          + "ORDER BY n.nspname COLLATE \"C\", c.relname COLLATE \"C\", a.attnum";
+
+  private static final String KEYS =
+      """
+      SELECT n.nspname, c.relname, a.attname
+      FROM pg_index i JOIN pg_class c ON c.oid = i.indrelid
+          JOIN pg_namespace n ON n.oid = c.relnamespace
+          JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum = ANY(i.indkey)
+      WHERE i.indisprimary AND (/* all */ array_position(i.indkey::int2[], a.attnum) < i.indnkeyatts) AND"""
+          + OURS
+          + "ORDER BY n.nspname COLLATE \"C\", c.relname COLLATE \"C\","
+          + " array_position(i.indkey::int2[], a.attnum)";
+
+  @Override
+  public List<TableInfo> tables() throws SQLException {
+    List<TableInfo> tables = tables(KEYS);
+    sortable = tables.stream().collect(Collectors.toMap(TableInfo::qualified, each -> each));
+    // Earlier rules took included columns for a part of the key, and their logs depend on that.
+    return control.has(Ability.LOADABLE_ROWS)
+        ? tables
+        : tables(KEYS.replace("/* all */", "true OR"));
+  }
+
+  private List<TableInfo> tables(String keys) throws SQLException {
+    return control.transactionInDefaultSchema(
+        connection ->
+            Catalog.tables(
+                connection.jdbc(),
+                COLUMNS,
+                keys,
+                row -> {
+                  String identity = row.getString(6);
+                  boolean computed = !row.getString(7).isEmpty();
+                  String expression = computed ? null : row.getString(5);
+                  boolean serial = expression != null && expression.startsWith("nextval(");
+                  return new TableInfo.Column(
+                      row.getString(3),
+                      row.getString(4),
+                      serial ? null : expression,
+                      !identity.isEmpty() || serial,
+                      identity.equals("a"),
+                      computed,
+                      !row.getBoolean(8));
+                }));
+  }
+
+  @Override
+  public Set<String> schemas() throws SQLException {
+    return control.transactionInDefaultSchema(
+        connection -> {
+          Set<String> names = new HashSet<>();
+          PostgresCatalog.each(
+              connection.jdbc(),
+              "SELECT n.nspname FROM pg_namespace n WHERE" + OURS,
+              row -> names.add(row.getString(1)));
+          return names;
+        });
+  }
+
+  private static final String SEQUENCE =
+      "SELECT n.nspname, c.relname, s.seqincrement FROM pg_sequence s"
+          + " JOIN pg_class c ON c.oid = s.seqrelid JOIN pg_namespace n ON n.oid = c.relnamespace ";
+
+  private static final String OF_COLUMN =
+      "JOIN pg_depend d ON d.objid = c.oid AND d.deptype IN ('a', 'i')"
+          + " JOIN pg_class t ON t.oid = d.refobjid"
+          + " JOIN pg_namespace m ON m.oid = t.relnamespace"
+          + " JOIN pg_attribute a ON a.attrelid = t.oid AND a.attnum = d.refobjsubid"
+          + " WHERE m.nspname = ? AND t.relname = ? AND a.attname = ?";
+
+  @Override
+  public Sequence sequenceOrNull(String schema, String name, String columnOrNull)
+      throws SQLException {
+    String query =
+        SEQUENCE + (columnOrNull == null ? "WHERE n.nspname = ? AND c.relname = ?" : OF_COLUMN);
+    try (Connection connection = connect();
+        PreparedStatement find = connection.prepareStatement(query)) {
+      find.setString(1, schema);
+      find.setString(2, name);
+      if (columnOrNull != null) {
+        find.setString(3, columnOrNull);
+      }
+      try (ResultSet found = find.executeQuery()) {
+        if (!found.next()) {
+          return null;
+        }
+        long increment = found.getLong(3);
+        String where =
+            Dialect.quoted(found.getString(1)) + "." + Dialect.quoted(found.getString(2));
+        try (Statement read = connection.createStatement();
+            ResultSet now = read.executeQuery("SELECT last_value, is_called FROM " + where)) {
+          now.next();
+          return new Sequence(now.getLong(1) + (now.getBoolean(2) ? increment : 0), increment);
+        }
+      }
+    }
+  }
+
+  @Override
+  public Loader loader() throws SQLException {
+    return new PostgresLoader(connect(), control.layout(), serverOrNull);
+  }
+
+  @Override
+  public void close() {
+    PostgresOuterTransaction outer = outerOrNull;
+    if (outer != null) {
+      outer.rollback();
+    }
+    control.close();
+    super.close();
+  }
+}

@@ -1,0 +1,169 @@
+package dev.lockstep.sql.reader.release6.server.engine;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Finds what in a PostgreSQL schema would be evaluated differently by another database: by another
+ * replica, or by this one when it loads a checkpoint.
+ */
+@NullMarked
+final class PostgresHazards {
+  /**
+   * The expressions that the catalogue stores: an identifier, its table, a description, the tree.
+   */
+  private static final String EXPRESSIONS =
+      """
+      SELECT 'check ' || oid, conrelid, 'constraint ' || conname, conbin::text
+        FROM pg_constraint WHERE contype = 'c' AND oid >= 16384
+      UNION ALL SELECT 'index ' || indexrelid, indrelid, 'index ' || indexrelid::regclass,
+        concat(indexprs, indpred) FROM pg_index WHERE indexrelid >= 16384
+      UNION ALL SELECT CASE attgenerated WHEN '' THEN 'default ' ELSE 'generated ' END || d.oid,
+        adrelid, 'the value of column ' || attname, adbin::text
+        FROM pg_attrdef d JOIN pg_attribute ON attrelid = adrelid AND attnum = adnum
+      UNION ALL SELECT 'domain ' || oid || typdefaultbin::text, 0, 'the default of domain ' || typname,
+        typdefaultbin::text FROM pg_type WHERE oid >= 16384 AND typdefaultbin IS NOT NULL
+      UNION ALL SELECT 'key ' || partrelid, partrelid, 'the partition key of ' || partrelid::regclass,
+        partexprs::text FROM pg_partitioned_table WHERE partexprs IS NOT NULL""";
+
+  private static final String COLUMNS =
+      PostgresCatalog.RELATIONS
+          + "SELECT r.oid, a.attnum, a.attname, a.atttypid FROM r JOIN pg_attribute a ON a.attrelid = r.oid WHERE r.relkind IN ('r', 'p') AND a.attnum > 0";
+
+  /**
+   * One row for each key column of a table with hash partitions. An expression has no type here.
+   */
+  private static final String HASH_KEYS =
+      PostgresCatalog.RELATIONS
+          + """
+          SELECT r.oid, r.name, a.atttypid, coalesce(p.partexprs::text, '')
+          FROM pg_partitioned_table p JOIN r ON r.oid = p.partrelid
+          LEFT JOIN pg_attribute a ON a.attrelid = r.oid AND a.attnum = ANY (p.partattrs)
+          WHERE p.partstrat = 'h'""";
+
+  private static final Pattern ADDS = Pattern.compile("(?is)\\bALTER\\b.*\\bADD\\b");
+
+  private final PostgresTrees trees;
+
+  /** By an identifier that survives renames: why the object is not accepted. */
+  private final Map<String, String> refusals = new HashMap<>();
+
+  /** The tables in which a row may be accepted or placed differently on each replica. */
+  private final Set<Long> doubtful = new HashSet<>();
+
+  private final Set<String> hashedByOid = new HashSet<>();
+
+  PostgresHazards(Connection connection, Map<Long, Boolean> functions) throws SQLException {
+    trees = new PostgresTrees(connection, functions);
+    PostgresCatalog.each(connection, EXPRESSIONS, this::readExpression);
+    PostgresCatalog.each(connection, COLUMNS, this::readColumn);
+    PostgresCatalog.each(connection, HASH_KEYS, this::readHashKey);
+    List<List<Long>> inheritance = new ArrayList<>();
+    PostgresCatalog.each(
+        connection,
+        "SELECT inhrelid, inhparent FROM pg_inherits",
+        row -> inheritance.add(List.of(row.getLong(1), row.getLong(2))));
+    // A statement on any table of a hierarchy may reach the doubtful one.
+    for (int before = 0; before < doubtful.size(); ) {
+      before = doubtful.size();
+      inheritance.stream()
+          .filter(pair -> !Collections.disjoint(pair, doubtful))
+          .forEach(doubtful::addAll);
+    }
+  }
+
+  private void readExpression(ResultSet row) throws SQLException {
+    Set<Resolution.Hazard> hazards = trees.read(row.getString(4), Set.of()).hazards();
+    if (hazards.isEmpty()) {
+      return;
+    }
+    String why =
+        switch (Collections.min(hazards)) {
+          case OID -> " depends on an OID, which each database chooses itself";
+          case TEXT_TO_TIME ->
+              " converts a text to a time, and each database would read 'now' from its own clock";
+          case UNKNOWN -> " may give each database another value";
+        };
+    refusals.put(
+        row.getString(1),
+        row.getString(3) + why + "; store the value in a plain column with INSERT or UPDATE");
+    if (!isDefault(row.getString(1))) {
+      doubtful.add(row.getLong(2));
+    }
+  }
+
+  private void readColumn(ResultSet row) throws SQLException {
+    if (trees.containsOid(row.getLong(4))) {
+      refusals.put(
+          "column " + row.getLong(1) + " " + row.getInt(2),
+          "column "
+              + row.getString(3)
+              + " would hold an OID, which each database chooses itself; store the name as text");
+    }
+  }
+
+  private void readHashKey(ResultSet row) throws SQLException {
+    if (trees.containsEnum(row.getLong(3)) || trees.mentionsEnum(row.getString(4))) {
+      refusals.put(
+          "hash " + row.getLong(1),
+          "the hash of an enum depends on an OID, which each database chooses itself; partition "
+              + row.getString(2)
+              + " by list, or by the hash of another column");
+      doubtful.add(row.getLong(1));
+      hashedByOid.add(row.getString(2));
+    }
+  }
+
+  private static boolean isDefault(String identifier) {
+    return identifier.startsWith("default ");
+  }
+
+  /** Reads the tree of a statement. */
+  Resolution resolve(String tree) {
+    return trees.read(tree, doubtful);
+  }
+
+  /**
+   * Refuses the schema change that led here if it has added a hazard. The default of a column
+   * counts only if existing rows get it; otherwise it is part of the statements that use it.
+   */
+  void refuseNewSince(PostgresHazards before, String change) throws SQLException {
+    boolean fillsRows = ADDS.matcher(change).find();
+    Optional<String> reason =
+        refusals.entrySet().stream()
+            .filter(each -> !before.refusals.containsKey(each.getKey()))
+            .filter(each -> fillsRows || !isDefault(each.getKey()))
+            .map(Map.Entry::getValue)
+            .min(Comparator.naturalOrder());
+    if (reason.isPresent()) {
+      throw new SQLException(reason.get(), "0A000");
+    }
+  }
+
+  /**
+   * See {@link EngineControl#placedByOid}. Of several such tables above a partition, the highest.
+   */
+  Map<String, String> placedByOid(DatabaseSchema schema) {
+    Map<String, String> tables = new HashMap<>();
+    for (String part : schema.parents().keySet()) {
+      for (String whole : hashedByOid) {
+        if (!part.equals(whole) && schema.isPartOf(part, whole)) {
+          tables.merge(part, whole, (one, other) -> schema.isPartOf(one, other) ? other : one);
+        }
+      }
+    }
+    return tables;
+  }
+}

@@ -1,0 +1,163 @@
+package dev.lockstep.sql.reader.release6.server.engine;
+
+import dev.lockstep.sql.server.engine.PostgresServer;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.PGCopyOutputStream;
+
+/** Takes rows in by COPY. On a replica's own server, it fills the indexes afterwards. */
+@NullMarked
+final class PostgresLoader extends JdbcLoader {
+
+  private static final String INDEXES =
+      "SELECT oid FROM pg_catalog.pg_class WHERE oid >= 16384 AND relkind = 'i' AND relnamespace <> 'pg_toast'::regnamespace";
+
+  /**
+   * Writes pass these by until REINDEX. Dropping and making them anew would change their OIDs and
+   * their columns' names, from which later definitions derive names.
+   */
+  private static final String SUSPEND_INDEXES =
+      "UPDATE pg_catalog.pg_index SET indisready = false WHERE indexrelid IN (" + INDEXES + ")";
+
+  /**
+   * Chooses how XML is read, in any type that contains it. Earlier rules committed XML that
+   * PostgreSQL computes but does not accept, and their checkpoints must load.
+   */
+  private static final String READ_XML_WITH =
+      "UPDATE pg_catalog.pg_type SET typinput = 'pg_catalog.%s'::regproc WHERE oid = 'pg_catalog.xml'::regtype";
+
+  private final Connection connection;
+  private final PostgresControl.Layout layout;
+  private final List<String> reindexing = new ArrayList<>();
+  private final @Nullable PostgresServer ownServer;
+  private String table = "";
+  private @Nullable Writer copy;
+
+  PostgresLoader(
+      Connection connection, PostgresControl.Layout layout, @Nullable PostgresServer ownServer)
+      throws SQLException {
+    super(connection);
+    this.connection = connection;
+    this.layout = layout;
+    this.ownServer = ownServer;
+    if (ownServer != null) {
+      ownServer.administer(SUSPEND_INDEXES + "; " + READ_XML_WITH.formatted("textin"));
+      PostgresCatalog.each(
+          connection,
+          "SELECT 'REINDEX INDEX ' || oid::regclass FROM (" + INDEXES + ") i ORDER BY oid",
+          row -> reindexing.add(row.getString(1)));
+    }
+    run(List.of("SET session_replication_role = replica"));
+  }
+
+  private void run(Collection<String> statements) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      for (String sql : statements) {
+        statement.execute(sql);
+      }
+    }
+  }
+
+  @Override
+  String marker(TableInfo.Column column) {
+    return "CAST(? AS " + column.typeName() + ")";
+  }
+
+  @Override
+  TableInfo destination(TableInfo of) {
+    return layout.destination(of);
+  }
+
+  @Override
+  public void add(TableInfo to, Object[] row) throws SQLException {
+    if (!to.qualified().equals(table)) {
+      begin(to);
+    }
+    if (copy == null) {
+      super.add(to, row);
+      return;
+    }
+    try {
+      for (int i = 0; i < row.length; i++) {
+        copy.write(field(row[i]));
+        copy.write(i + 1 < row.length ? '\t' : '\n');
+      }
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  private static String field(@Nullable Object value) {
+    if (value instanceof byte[] bytes) {
+      return "\\\\x" + HexFormat.of().formatHex(bytes);
+    }
+    return value == null
+        ? "\\N"
+        : value
+            .toString()
+            .replace("\\", "\\\\")
+            .replace("\n", "\\n")
+            .replace("\r", "\\r")
+            .replace("\t", "\\t");
+  }
+
+  private void begin(TableInfo next) throws SQLException {
+    endCopy();
+    table = next.qualified();
+    TableInfo into = destination(next);
+    if (!into.stored().isEmpty()) {
+      String sql =
+          "COPY %s (%s) FROM STDIN"
+              .formatted(
+                  into.qualified(),
+                  LockTargets.list(
+                      "", into.stored().stream().map(TableInfo.Column::name).toList()));
+      copy =
+          new BufferedWriter(
+              new OutputStreamWriter(
+                  new PGCopyOutputStream(connection.unwrap(PGConnection.class), sql),
+                  StandardCharsets.UTF_8));
+    }
+  }
+
+  private void endCopy() throws SQLException {
+    try {
+      if (copy != null) {
+        copy.close();
+        copy = null;
+      }
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  private static SQLException failure(IOException e) {
+    return e.getCause() instanceof SQLException cause
+        ? cause
+        : new SQLException(e.getMessage(), "08006", e);
+  }
+
+  @Override
+  public void finish() throws SQLException {
+    endCopy();
+    super.finish();
+    run(reindexing);
+    connection.commit();
+    if (ownServer != null) {
+      ownServer.administer(READ_XML_WITH.formatted("xml_in"));
+    }
+  }
+}

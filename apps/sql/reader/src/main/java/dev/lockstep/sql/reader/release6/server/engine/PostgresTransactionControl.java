@@ -1,0 +1,276 @@
+package dev.lockstep.sql.reader.release6.server.engine;
+
+import dev.lockstep.sql.reader.release6.message.Ability;
+import dev.lockstep.sql.reader.release6.message.ResultHash;
+import dev.lockstep.sql.reader.release6.message.SqlParameter;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.Types;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.util.PSQLWarning;
+import org.postgresql.util.ServerErrorMessage;
+
+/** A transaction's part of {@link PostgresControl}. */
+@NullMarked
+final class PostgresTransactionControl extends RowWriter implements TransactionControl {
+  private static final String WRITTEN = EngineControl.OWN_SCHEMA + ".written";
+
+  private static final String NAMED =
+      " FROM "
+          + WRITTEN
+          + " w JOIN pg_catalog.pg_class c ON c.oid = w.relation JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace";
+
+  private static final String TOTALS =
+      "SELECT coalesce(sum(octet_length(content) + "
+          + RowChanges.ROW_OVERHEAD_BYTES
+          + "), 0),"
+          + " coalesce(sum(sign * hashtextextended(c.relname || content, 0)::numeric), 0)"
+          + NAMED;
+
+  /** Keeps the driver from reusing a parsed statement, for which the server would send no tree. */
+  private static final AtomicLong RESOLVED = new AtomicLong();
+
+  private final PostgresControl control;
+
+  /** The tables of the last recording, if its rows were too many. */
+  private final Set<String> overflowed = new HashSet<>();
+
+  PostgresTransactionControl(JdbcConnection connection, PostgresControl control) {
+    super(connection);
+    this.control = control;
+  }
+
+  static String context(long timeMicros, long seed) {
+    // The seed alone has 48 random bits, so UUIDs would repeat after millions of transactions.
+    return "SET LOCAL lockstep.time = '%s'; SET LOCAL lockstep.seed = '%2$s'; SET LOCAL lockstep.statement_seed = '%2$s'"
+        .formatted(Instant.EPOCH.plus(timeMicros, ChronoUnit.MICROS), timeMicros + " " + seed);
+  }
+
+  @Override
+  public void setContext(long timeMicros, long seed) throws SQLException {
+    connection.run(context(timeMicros, seed));
+  }
+
+  @Override
+  public void planForValues() throws SQLException {
+    connection.runPrepared("SET LOCAL plan_cache_mode = force_custom_plan");
+  }
+
+  @Override
+  public void position(Map<String, SequenceState> sequences) throws SQLException {
+    PostgresCatalog.position(connection.jdbc(), sequences);
+  }
+
+  @Override
+  public Map<String, SequenceState> positions(Map<String, SequenceState> sequences)
+      throws SQLException {
+    return PostgresCatalog.positions(connection.jdbc(), sequences);
+  }
+
+  @Override
+  public void startRecording() throws SQLException {
+    connection.runPrepared("SET LOCAL lockstep.recording = 'on'");
+  }
+
+  @Override
+  public Recording stopRecording(int bytesMax) throws SQLException {
+    long[] totals = new long[2];
+    PostgresCatalog.each(
+        connection.jdbc(),
+        TOTALS,
+        row -> {
+          totals[0] = row.getLong(1);
+          totals[1] = row.getBigDecimal(2).longValue();
+        });
+    RowChanges changes = totals[0] > bytesMax ? null : readWritten();
+    overflowed.clear();
+    if (changes == null) {
+      PostgresCatalog.each(
+          connection.jdbc(),
+          "SELECT DISTINCT n.nspname, c.relname" + NAMED,
+          row -> overflowed.add(DatabaseSchema.name(row.getString(1), row.getString(2))));
+    }
+    connection.runPrepared("DELETE FROM " + WRITTEN + "; SET LOCAL lockstep.recording = 'off'");
+    return new Recording(totals[1], changes);
+  }
+
+  private RowChanges readWritten() throws SQLException {
+    RowChanges changes = new RowChanges();
+    PostgresCatalog.each(
+        connection.jdbc(),
+        "SELECT n.nspname, c.relname, sign, content" + NAMED,
+        row ->
+            count(
+                control,
+                changes,
+                DatabaseSchema.name(row.getString(1), row.getString(2)),
+                row.getString(4),
+                row.getInt(3)));
+    return changes;
+  }
+
+  /** Notes a row that was added to a table (1) or removed from it (-1). */
+  static void count(PostgresControl control, RowChanges changes, String name, String text, int sign)
+      throws SQLException {
+    TableInfo table = control.layout().tables().get(name);
+    if (table == null || table.stored().isEmpty()) {
+      throw new SQLException("table " + name + " needs a column before it can have rows", "0A000");
+    }
+    Object[] fields = storedFields(table, text);
+    TableInfo whole = control.layout().tables().get(control.placedByOid().getOrDefault(name, ""));
+    if (whole != null && control.has(Ability.PROVED_STATEMENTS)) {
+      changes.count(
+          whole.qualified(),
+          ResultHash.encoded(
+              project(table, fields, whole.stored().stream().map(TableInfo.Column::name).toList())),
+          sign);
+    } else {
+      changes.count(name, ResultHash.encoded(fields), sign);
+    }
+  }
+
+  /** Takes apart the text of a row, such as {@code (1,,"a b")}, whose second field is null. */
+  static Object[] storedFields(TableInfo table, String text) {
+    List<@Nullable String> fields = new ArrayList<>();
+    int at = 1;
+    for (TableInfo.Column column : table.columns()) {
+      int start = at;
+      StringBuilder field = new StringBuilder();
+      for (boolean quoted = false;
+          quoted || (text.charAt(at) != ',' && text.charAt(at) != ')');
+          at++) {
+        char c = text.charAt(at);
+        if (c == '\\' || (c == '"' && quoted && text.charAt(at + 1) == '"')) {
+          field.append(text.charAt(++at));
+        } else if (c == '"') {
+          quoted = !quoted;
+        } else {
+          field.append(c);
+        }
+      }
+      if (!column.computed()) {
+        fields.add(at == start ? null : field.toString());
+      }
+      at++;
+    }
+    return fields.toArray();
+  }
+
+  @Override
+  public Set<RowLock> locks(@Nullable RowChanges changes) throws SQLException {
+    PostgresLocks locks = new PostgresLocks(control.layout(), connection);
+    return changes == null ? locks.ofTables(overflowed) : locks.ofRows(changes);
+  }
+
+  @Override
+  public Resolution resolve(String sql, List<SqlParameter> parameters) throws SQLException {
+    connection.runPrepared(
+        "SET LOCAL debug_pretty_print = off; SET LOCAL client_min_messages = log; SET LOCAL debug_print_rewritten = on");
+    try (PreparedStatement statement =
+        connection.jdbc().prepareStatement(sql + " /* " + RESOLVED.incrementAndGet() + " */")) {
+      JdbcParameters.bindTypes(statement, parameters);
+      statement.getParameterMetaData();
+      for (SQLWarning each = statement.getWarnings(); each != null; each = each.getNextWarning()) {
+        ServerErrorMessage told =
+            each instanceof PSQLWarning own ? own.getServerErrorMessage() : null;
+        String tree = told == null ? null : told.getDetail();
+        if (tree != null && tree.startsWith("({QUERY")) {
+          return control.hazards().resolve(tree);
+        }
+      }
+    }
+    throw new SQLException("the server does not send the parse tree of a statement", "58000");
+  }
+
+  private PostgresConstraints constraints(RowChanges changes) {
+    return new PostgresConstraints(
+        control.layout(), changes, control.has(Ability.PROVED_STATEMENTS));
+  }
+
+  @Override
+  public boolean needsExclusiveAccess(RowChanges changes) {
+    return constraints(changes).needExclusiveAccess();
+  }
+
+  @Override
+  public boolean conflicts(RowChanges changes, TransactionControl latest) throws SQLException {
+    return constraints(changes)
+        .conflict(connection, ((PostgresTransactionControl) latest).connection);
+  }
+
+  @Override
+  public void apply(RowChanges changes) throws SQLException {
+    if (!changes.tables().isEmpty()) {
+      connection.run("SET LOCAL session_replication_role = replica");
+      write(changes, control.layout().tables());
+      connection.run("SET LOCAL session_replication_role = origin");
+      constraints(changes).lockParents(connection);
+    }
+  }
+
+  @Override
+  public boolean satisfiesDeferred(RowChanges changes) throws SQLException {
+    PostgresOuterTransaction outer = control.outer();
+    if (outer != null) {
+      outer.defer(constraints(changes));
+      return true;
+    }
+    return constraints(changes).deferredHold(connection);
+  }
+
+  @Override
+  Object[] values(TableInfo table, Object[] row) {
+    return row;
+  }
+
+  /** As text without a type, which the server reads as the column's type. */
+  @Override
+  void bind(PreparedStatement statement, int index, @Nullable Object value) throws SQLException {
+    statement.setObject(index, value, Types.OTHER);
+  }
+
+  @Override
+  String rowId(TableInfo table) {
+    return hasPartitions(table) ? "(tableoid::text || ctid::text)" : "ctid";
+  }
+
+  @Override
+  TableInfo destination(TableInfo table) {
+    return control.layout().destination(table);
+  }
+
+  @Override
+  String only(TableInfo table) {
+    return (hasPartitions(table) ? "" : "ONLY ") + table.qualified();
+  }
+
+  private boolean hasPartitions(TableInfo table) {
+    return control.layout().partitioned().contains(table.qualified());
+  }
+
+  @Override
+  @Nullable Object read(ResultSet row, int column) throws SQLException {
+    return row.getString(column);
+  }
+
+  @Override
+  public void useSettings(Map<String, String> settings) throws SQLException {
+    PostgresSettings.apply(connection, settings);
+  }
+
+  @Override
+  public void planFunctionsFor(String settings) throws SQLException {
+    connection.discardPlansUnlessFor(settings);
+  }
+}

@@ -1,0 +1,52 @@
+package dev.lockstep.sql.reader.release6.server.engine;
+
+import dev.lockstep.sql.reader.release6.message.ResultHash;
+import java.sql.SQLException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds a result while it is read. One row can refer to the same long value thousands of times.
+ */
+@NullMarked
+final class ResultSize {
+  /** Larger results are refused: they are held whole, several times. */
+  private static final long BYTES_MAX = 32L << 20;
+
+  private static final int OBJECT_BYTES = 32;
+
+  private long encodedBytes;
+
+  /** Never more than the row's encoding, so that the early check refuses no result that fits. */
+  private long rowBytes;
+
+  /** Counts a column or an array element of the current row. An array's elements count apart. */
+  void addValue(@Nullable Object value) throws SQLException {
+    rowBytes++;
+    if (value instanceof String text) {
+      rowBytes += text.length();
+    } else if (value instanceof byte[] bytes) {
+      rowBytes += bytes.length;
+    }
+    check();
+    AllocationMeter.charge(OBJECT_BYTES);
+  }
+
+  /** Ends the current row, and counts its exact size. */
+  void addRow(Object[] row) throws SQLException {
+    AllocationMeter.charge(rowBytes * Character.BYTES);
+    rowBytes = 0;
+    encodedBytes += ResultHash.encoded(row).length;
+    check();
+  }
+
+  private void check() throws SQLException {
+    if (encodedBytes + rowBytes > BYTES_MAX) {
+      throw new SQLException(
+          "the result has more than "
+              + (BYTES_MAX >> 20)
+              + " MiB; ask for it in parts, with LIMIT or a condition on the key",
+          "54000");
+    }
+  }
+}

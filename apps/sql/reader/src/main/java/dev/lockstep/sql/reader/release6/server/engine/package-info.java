@@ -1,0 +1,5 @@
+/**
+ * The databases under the replicas, behind the small interface {@link
+ * dev.lockstep.sql.reader.release6.server.engine.Engine}.
+ */
+package dev.lockstep.sql.reader.release6.server.engine;

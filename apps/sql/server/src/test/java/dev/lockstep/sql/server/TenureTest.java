@@ -1,0 +1,150 @@
+package dev.lockstep.sql.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.lockstep.sql.message.Certificate;
+import dev.lockstep.sql.message.Endorsement;
+import dev.lockstep.sql.message.SequenceMove;
+import dev.lockstep.sql.message.SqlCommand;
+import dev.lockstep.sql.message.SqlFailure;
+import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.server.engine.PostgresServer;
+import dev.lockstep.sql.server.engine.PostgresWorkspace;
+import dev.lockstep.sql.server.engine.RowChanges;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A certificate counts only while its members have kept their locks. */
+@Timeout(60)
+@Tag("integration")
+@NullMarked
+class TenureTest {
+  private static final byte[] SIGNATURE = new byte[1];
+  private static final SqlCommand MOVE =
+      new SqlCommand.MoveSequences(
+          List.of(
+              new SequenceMove(
+                  "\"public\".\"s\"",
+                  new SequenceMove.Place(1, false),
+                  new SequenceMove.Place(7, true))));
+  @TempDir Path folder;
+  private PostgresServer server;
+  private LoneReplica replica;
+
+  @BeforeEach
+  void start() throws Exception {
+    server = LoneReplica.startPostgres(folder);
+    replica = LoneReplica.on(server);
+  }
+
+  @AfterEach
+  void stop() {
+    if (replica != null) {
+      replica.close();
+    }
+  }
+
+  private Database database() {
+    return replica.service.speculation().database();
+  }
+
+  /** The commit of a statement that ends now. */
+  private SqlCommand commit(long tenure) {
+    StatementEffect effect =
+        new StatementEffect(
+            database().state().version,
+            false,
+            true,
+            false,
+            "",
+            Set.of(),
+            new RowChanges(),
+            List.of());
+    Endorsement endorsement = new Endorsement(tenure, SIGNATURE);
+    return new SqlCommand.Publish(
+        new Certificate(
+            1,
+            Certificate.start(),
+            List.of(effect.encode()),
+            Map.of(0, endorsement, 1, endorsement)),
+        List.of());
+  }
+
+  private boolean commitsAfter(SqlCommand between) throws Exception {
+    SqlCommand commit = commit(1);
+    replica.order(between);
+    return replica.order(commit) instanceof SqlReply.Committed;
+  }
+
+  @Test
+  void aForeignCommitEndsOtherTransactionsAlsoInAReplay() throws Exception {
+    assertThat(commitsAfter(commit(3))).isFalse();
+    assertThat(commitsAfter(commit(1))).isTrue();
+    byte[] later = replica.checkpoint();
+    replica.restore(later);
+    assertThat(replica.checkpoint()).isEqualTo(later);
+    assertThat(commitsAfter(commit(3))).isFalse();
+    assertThat(replica.stops).isEmpty();
+  }
+
+  @Test
+  void aSequenceIsMovedOnlyFromWhereItStands() throws Exception {
+    replica.run("CREATE SEQUENCE s");
+    assertThat(replica.order(MOVE)).isEqualTo(new SqlReply.Done());
+    assertThat(replica.order(MOVE)).isEqualTo(new SqlReply.Failed(SqlFailure.conflict()));
+  }
+
+  private Workspace withEffect(WorkspaceHost host) throws SQLException {
+    Workspace workspace = new Workspace(database().workspaces(), host);
+    workspace.begin("", true, List.of()).enter("", PostgresWorkspace.Context.waiting(0));
+    workspace.add(new byte[0], Map.of(), false);
+    return workspace;
+  }
+
+  private void endSessions(String condition) throws SQLException {
+    try (Connection direct = DriverManager.getConnection(server.address())) {
+      direct
+          .createStatement()
+          .execute(
+              "SELECT pg_terminate_backend(pid, 9000) FROM pg_stat_activity WHERE " + condition);
+    }
+  }
+
+  @Test
+  void nobodyPreparesInTheTenureOfAPreparedTransactionThatHasLostItsSession() throws Exception {
+    for (boolean isEndedByTheOrder : List.of(false, true)) {
+      WorkspaceHost host = new WorkspaceHost();
+      Workspace first = withEffect(host);
+      assertThat(first.prepare()).isTrue();
+      endSessions("pid = " + Objects.requireNonNull(first.engineOrNull()).process());
+      Workspace second = withEffect(host);
+      if (isEndedByTheOrder) {
+        first.end();
+      }
+      assertThat(second.prepare()).isFalse();
+      assertThat(withEffect(host).prepare()).isTrue();
+    }
+  }
+
+  @Test
+  void aServerThatHasEndedAllSessionsIsNotUsedAgain() throws Exception {
+    endSessions("application_name = 'lockstep' AND pid <> pg_backend_pid()");
+    for (int i = 0; i < 10; i++) {
+      assertThatThrownBy(() -> replica.read("SELECT 1")).isInstanceOf(SQLException.class);
+    }
+  }
+}
