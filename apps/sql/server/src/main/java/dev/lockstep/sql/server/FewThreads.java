@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.server.engine.LargeResults;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -69,7 +70,12 @@ final class FewThreads {
             throw new RejectedExecutionException("the threads have ended");
           }
           queue.put(task);
-        });
+        }) {
+      @Override
+      public void execute(Runnable task) {
+        super.execute(() -> LargeResults.counting(task));
+      }
+    };
   }
 
   /** Takes what a pool offers only if a thread waits for it. */

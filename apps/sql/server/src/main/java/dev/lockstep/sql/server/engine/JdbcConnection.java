@@ -176,6 +176,8 @@ final class JdbcConnection {
     try {
       running = statement;
       statement.setMaxRows(maxRows);
+      // Otherwise the driver holds the whole result before its size can be checked.
+      statement.setFetchSize(keys.wanted() ? 0 : RowBatches.FETCH_ROWS_MIN);
       JdbcParameters.bind(statement, parameters);
       if (statement.execute()) {
         try (ResultSet results = statement.getResultSet()) {
@@ -272,11 +274,7 @@ final class JdbcConnection {
           for (int i = 0; i < columns; i++) {
             row[i] = reader.read(results, i + 1);
           }
-          long bytes = RowBatches.bytesOf(row);
-          if (bytes > longestRow) {
-            longestRow = bytes;
-            results.setFetchSize(RowBatches.fetchSize(longestRow));
-          }
+          longestRow = RowBatches.adapt(results, row, longestRow, RowBatches.BYTES_MAX);
           consumer.accept(row);
         }
       }
@@ -397,8 +395,6 @@ final class JdbcConnection {
     try {
       if (isNested()) {
         runUncancelled("ROLLBACK TO " + savepointOrNull);
-      } else if (jdbc.getAutoCommit()) {
-        jdbc.setAutoCommit(false);
       } else {
         jdbc.rollback();
       }

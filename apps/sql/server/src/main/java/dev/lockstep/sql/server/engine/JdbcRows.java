@@ -68,11 +68,13 @@ final class JdbcRows {
   static SqlRows read(ResultSet results, List<SqlColumn> columns, boolean asText)
       throws SQLException {
     List<Object[]> rows = new ArrayList<>();
+    long longestRow = 0;
     ResultSize size = new ResultSize();
     while (results.next()) {
       Object[] row = row(results, columns, asText, size);
       size.addRow(row);
       rows.add(row);
+      longestRow = RowBatches.adapt(results, row, longestRow, LargeResults.BYTES);
     }
     return new SqlRows(columns, rows);
   }

@@ -34,6 +34,9 @@ final class ResultSize {
     rowBytes = 0;
     encodedBytes += ResultHash.encoded(row).length;
     check();
+    if (encodedBytes > LargeResults.BYTES) {
+      LargeResults.admit(encodedBytes);
+    }
   }
 
   private void check() throws SQLException {

@@ -83,6 +83,15 @@ class PostgresEngineTest {
   }
 
   @Test
+  void aResultFarLargerThanTheHeapIsRefused() throws SQLException {
+    EngineTransaction reader = engine.begin("", Patience.LONG);
+    assertThatThrownBy(
+            () -> run(reader, "SELECT repeat('x', 100000) || x FROM generate_series(1, 50000) x"))
+        .hasFieldOrPropertyWithValue("SQLState", "54000");
+    reader.rollback();
+  }
+
+  @Test
   void theSchemaIsChosenAnewWithinATransaction() throws SQLException {
     Scratch.define(engine, "", "CREATE SCHEMA elsewhere");
     String elsewhere = "elsewhere";
