@@ -105,6 +105,11 @@ public final class CommandWatch {
   }
 
   /** Any thread. */
+  public boolean isMigrating() {
+    return marker.running().filter(each -> each.position() == RunningCommand.UPGRADE).isPresent();
+  }
+
+  /** Any thread. */
   public Optional<RunningCommand> stuck() {
     return marker.running().filter(RunningCommand::stuck);
   }

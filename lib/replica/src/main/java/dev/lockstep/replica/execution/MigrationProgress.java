@@ -40,7 +40,9 @@ public final class MigrationProgress {
     }
     if (nowNanos - shownAt >= LINE_NANOS) {
       shownAt = nowNanos;
-      lines.accept("migrating %d entries: %d reads and writes so far".formatted(entries, done));
+      lines.accept(
+          "migrating: %d reads and writes so far; about %d are the most that count as progress"
+              .formatted(done, STEPS_PER_ENTRY * entries));
     }
     return true;
   }

@@ -147,8 +147,8 @@ public final class Health {
     if (now.stuckOrNull() != null) {
       all.add(Code.SERVICE_STUCK.because(RunningCommand.STUCK + " in " + now.stuckOrNull()));
     } else if (busySeconds >= Streak.LASTING_SECONDS) {
-      all.add(
-          Code.NOT_EXECUTING.because("its service has finished nothing for " + busySeconds + " s"));
+      String what = service.isMigrating() ? "has migrated its state" : "has finished nothing";
+      all.add(Code.NOT_EXECUTING.because("its service " + what + " for " + busySeconds + " s"));
     }
     if (now.divergedOrNull() != null) {
       all.add(Code.DIVERGED.because(now.divergedOrNull()));

@@ -202,6 +202,10 @@ public final class ServiceWatch {
     return commands.seconds();
   }
 
+  boolean isMigrating() {
+    return commands.isMigrating();
+  }
+
   public ServiceVersions versions() {
     return versions;
   }

@@ -100,7 +100,9 @@ class CommandWatchTest {
       pass(2);
       assertThat(watch.stuck()).isEmpty();
     }
-    assertThat(lines).endsWith("migrating 1 entries: 10 reads and writes so far");
+    assertThat(lines)
+        .endsWith(
+            "migrating: 10 reads and writes so far; about 20 are the most that count as progress");
     pass(2);
     pass(2);
     assertThat(watch.stuck()).isPresent();

@@ -42,7 +42,7 @@ public class TypedScenario implements Scenario {
 
   /** Made by the service loader. */
   public TypedScenario() {
-    this("typed", "");
+    this("typed", " --heap=2GiB");
   }
 
   private TypedScenario(String name, String options) {
@@ -62,7 +62,7 @@ public class TypedScenario implements Scenario {
 
   @Override
   public void found(Rig rig) throws Exception {
-    rig.init("init g --replicas=1 --heap=2GiB --parameter=lockstep.service-version=1" + options);
+    rig.init("init g --replicas=1 --parameter=lockstep.service-version=1" + options);
     rig.lockstep("up g --service=" + Depot.Service.class.getName());
     rig.lockstep("keyring new-key g");
   }
