@@ -1,7 +1,5 @@
 package dev.lockstep.apps.contract;
 
-import java.util.stream.Stream;
-import java.util.Optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +9,8 @@ import dev.lockstep.services.command.Remote;
 import dev.lockstep.testkit.AccessTable;
 import dev.lockstep.testkit.LocalCluster;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

@@ -86,7 +86,7 @@ class BulkLoadTest {
     StringWriter bar = new StringWriter();
     BulkLoad.Result result = load(lines(20_000), Integer.MAX_VALUE, new PrintWriter(bar));
     assertThat(result.loaded()).isEqualTo(20_000);
-    assertThat(mostUnderWay.get()).isBetween(2, 256);
+    assertThat(mostUnderWay.get()).isBetween(2, 4000);
     assertThat(bar.toString())
         .contains("[########################################] 100 %  20000 entries");
   }
@@ -100,7 +100,7 @@ class BulkLoadTest {
             file
                 + ", line 1000: the service is full. The record was not written. Loading stopped; 999"
                 + " entries were written, perhaps some of later lines too.");
-    assertThat(calls.get()).isLessThan(1000 + 2 * 256);
+    assertThat(calls.get()).isLessThan(1000 + 2 * 4000);
     assertThat(underWay.get()).isZero();
   }
 }

@@ -38,7 +38,8 @@ public final class GrowthTable {
   }
 
   void add(String item, String via, boolean isDelay, Figure figure) {
-    rows.computeIfAbsent(item + " " + via + " " + isDelay, any -> new Row(item, via, isDelay, new ArrayList<>()))
+    rows.computeIfAbsent(
+            item + " " + via + " " + isDelay, any -> new Row(item, via, isDelay, new ArrayList<>()))
         .figures
         .add(figure);
   }
