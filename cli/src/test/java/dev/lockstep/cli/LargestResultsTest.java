@@ -30,6 +30,7 @@ import dev.lockstep.fabric.sample.SampleNetwork;
 import dev.lockstep.services.echo.EchoService;
 import dev.lockstep.services.kv.KeyValueStore;
 import dev.lockstep.services.map.BftMapList;
+import dev.lockstep.sql.server.engine.PostgresServer;
 import dev.lockstep.testsupport.Await;
 import io.grpc.CallOptions;
 import io.grpc.Grpc;
@@ -160,6 +161,9 @@ class LargestResultsTest extends GroupTest {
       assertThat(replica.output()).doesNotContain("OutOfMemoryError");
       assertThat(outcomes).isSubsetOf("300 rows", "53200");
       assertThat(longestQuery()).isEqualTo("300 rows");
+    } finally {
+      // The killed replica has left its server, which a new start ends.
+      PostgresServer.start(group.path("g/replica-0/database"), 0, "C.UTF-8").close();
     }
   }
 

@@ -41,24 +41,25 @@ final class StoredFindings {
     }
     out.text(String.valueOf(ServiceGate.class.getResource("ServiceGate.class")));
     for (String place : System.getProperty("java.class.path", "").split(File.pathSeparator)) {
-      stamp(new File(place), out);
+      stamp(Path.of(place), out);
     }
     subject = out.hash();
   }
 
   /** By size and time, because hashing Lockstep's jar would take longer than most analyses. */
-  private static void stamp(File place, Encoder out) throws IOException {
-    List<File> files = List.of(place);
-    if (place.isDirectory()) {
-      try (Stream<Path> all = Files.walk(place.toPath())) {
-        files =
-            all.filter(each -> each.toString().endsWith(".class"))
-                .sorted()
-                .map(Path::toFile)
-                .toList();
+  private static void stamp(Path place, Encoder out) throws IOException {
+    if (!Files.exists(place)) {
+      return;
+    }
+    try (Stream<Path> all = Files.walk(place.toRealPath())) {
+      for (Path each : all.sorted().toList()) {
+        if (!Files.isDirectory(place) || each.toString().endsWith(".class")) {
+          out.text(each.toString())
+              .i64(Files.size(each))
+              .i64(Files.getLastModifiedTime(each).toMillis());
+        }
       }
     }
-    files.forEach(each -> out.text(each.getPath()).i64(each.length()).i64(each.lastModified()));
   }
 
   /** Empty if the file is missing or damaged, or is about something else. */

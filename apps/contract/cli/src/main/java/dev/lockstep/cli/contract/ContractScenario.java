@@ -40,7 +40,7 @@ public final class ContractScenario implements Scenario {
 
   @Override
   public void found(Rig rig) throws Exception {
-    rig.init("contract init g --replicas=1");
+    rig.init("contract init g --replicas=1 --parameter=contract.client-gas=1000000000");
     rig.lockstep("up g");
     try (InputStream token = ContractScenario.class.getResourceAsStream("token.wasm")) {
       Files.copy(Objects.requireNonNull(token), rig.folder().resolve("token.wasm"));

@@ -8,10 +8,12 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -89,6 +91,24 @@ class BulkLoadTest {
     assertThat(mostUnderWay.get()).isBetween(2, 4000);
     assertThat(bar.toString())
         .contains("[########################################] 100 %  20000 entries");
+  }
+
+  @Test
+  void oneLongRecordKeepsFewCallsUnderWay() throws Exception {
+    Path file = Files.writeString(lines(2000), "x".repeat(5000), StandardOpenOption.APPEND);
+    BulkLoad.Target<MapRecords.Append> slow =
+        record ->
+            List.of(
+                () -> {
+                  mostUnderWay.accumulateAndGet(underWay.incrementAndGet(), Math::max);
+                  return CompletableFuture.runAsync(
+                      underWay::decrementAndGet,
+                      CompletableFuture.delayedExecutor(30, TimeUnit.MILLISECONDS, service));
+                });
+    try (RecordFile input = new RecordFile(file, new LoadOptions())) {
+      BulkLoad.run(input, input.check(RecordFormat.LINES, new MapRecords("t"), 10_000), slow, null);
+    }
+    assertThat(mostUnderWay.get()).isBetween(2, 256);
   }
 
   @Test

@@ -1,4 +1,4 @@
-package dev.lockstep.cli;
+package dev.lockstep.cli.log;
 
 import ch.qos.logback.classic.ClassicConstants;
 import ch.qos.logback.classic.Level;

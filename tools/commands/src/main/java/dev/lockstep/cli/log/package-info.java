@@ -1,0 +1,2 @@
+/** The log of commands and replicas. */
+package dev.lockstep.cli.log;
