@@ -24,7 +24,10 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Answers a {@link Turn#QUERY}. */
+/**
+ * Answers a {@link Turn#QUERY}, in one round trip to the engine if it needs no settings, time or
+ * chance.
+ */
 @NullMarked
 final class SingleQuery {
   private SingleQuery() {}
@@ -76,7 +79,9 @@ final class SingleQuery {
     List<StepResult> results = new ArrayList<>();
     PostgresWorkspace engine = database.workspaces().open(schema, false);
     try {
-      if (!settings.isEmpty() || step.has(Trait.TIME, Trait.CHANCE) || step.needsVouchers()) {
+      if (settings.isEmpty() && !step.has(Trait.TIME, Trait.CHANCE) && !step.needsVouchers()) {
+        engine.skipTransaction();
+      } else {
         engine.enter(
             schema,
             new PostgresWorkspace.Context(

@@ -42,6 +42,7 @@ final class JdbcConnection {
 
   private final JdbcEngine engine;
   private final Connection jdbc;
+  private final BoundedInput input;
   private final Map<Key, Prepared> prepared = new LinkedHashMap<>(16, 0.75f, true);
   private String schema = "";
   private String plannedFor = "";
@@ -59,6 +60,7 @@ final class JdbcConnection {
     this.savepointOrNull = savepointOrNull;
     this.engine = engine;
     this.jdbc = jdbc;
+    input = BoundedInput.of(jdbc);
   }
 
   Connection jdbc() {
@@ -176,8 +178,7 @@ final class JdbcConnection {
     try {
       running = statement;
       statement.setMaxRows(maxRows);
-      // Otherwise the driver holds the whole result before its size can be checked.
-      statement.setFetchSize(keys.wanted() ? 0 : RowBatches.FETCH_ROWS_MIN);
+      input.countRows(true);
       JdbcParameters.bind(statement, parameters);
       if (statement.execute()) {
         try (ResultSet results = statement.getResultSet()) {
@@ -199,6 +200,7 @@ final class JdbcConnection {
       }
       return new SqlResult(null, count, generated);
     } finally {
+      input.countRows(false);
       running = null;
       takeNotices(statement);
     }
@@ -274,7 +276,11 @@ final class JdbcConnection {
           for (int i = 0; i < columns; i++) {
             row[i] = reader.read(results, i + 1);
           }
-          longestRow = RowBatches.adapt(results, row, longestRow, RowBatches.BYTES_MAX);
+          long bytes = RowBatches.bytesOf(row);
+          if (bytes > longestRow) {
+            longestRow = bytes;
+            results.setFetchSize(RowBatches.fetchSize(longestRow));
+          }
           consumer.accept(row);
         }
       }
@@ -395,6 +401,8 @@ final class JdbcConnection {
     try {
       if (isNested()) {
         runUncancelled("ROLLBACK TO " + savepointOrNull);
+      } else if (jdbc.getAutoCommit()) {
+        jdbc.setAutoCommit(false);
       } else {
         jdbc.rollback();
       }

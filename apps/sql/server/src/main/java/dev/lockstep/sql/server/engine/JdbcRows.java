@@ -68,13 +68,11 @@ final class JdbcRows {
   static SqlRows read(ResultSet results, List<SqlColumn> columns, boolean asText)
       throws SQLException {
     List<Object[]> rows = new ArrayList<>();
-    long longestRow = 0;
     ResultSize size = new ResultSize();
     while (results.next()) {
       Object[] row = row(results, columns, asText, size);
       size.addRow(row);
       rows.add(row);
-      longestRow = RowBatches.adapt(results, row, longestRow, LargeResults.BYTES);
     }
     return new SqlRows(columns, rows);
   }
@@ -165,6 +163,7 @@ final class JdbcRows {
     if (array == null) {
       return null;
     }
+    ResultSize.checkArray(array.toString());
     List<Object> elements = new ArrayList<>();
     try (ResultSet each = array.getResultSet()) {
       while (each.next()) {

@@ -41,12 +41,17 @@ public final class LargeResults {
     SIZES.remove(Thread.currentThread());
   }
 
+  /** Whether this thread runs a client's task, and no ordered command. */
+  static boolean isTask() {
+    return IS_TASK.get();
+  }
+
   /** This thread's result is large, and has grown to this size. */
   static synchronized void admit(long bytes) throws SQLException {
-    if (!IS_TASK.get()) {
+    if (!isTask()) {
       return;
     }
-    SIZES.put(Thread.currentThread(), bytes);
+    SIZES.merge(Thread.currentThread(), bytes, Math::max);
     if (fits(HEAP_BYTES)) {
       return;
     }

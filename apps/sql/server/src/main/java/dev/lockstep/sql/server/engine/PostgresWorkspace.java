@@ -344,6 +344,14 @@ public final class PostgresWorkspace {
         + RowBatches.bytesOf(values.stream().map(SqlParameter::valueOrNull).toArray());
   }
 
+  /**
+   * Executes the next statement without a transaction around it, and without {@link #enter}. It
+   * must only read.
+   */
+  public void skipTransaction() throws SQLException {
+    connection.jdbc().setAutoCommit(true);
+  }
+
   /** Checks the deferred constraints now. */
   public void checkDeferred() throws SQLException {
     connection.execute("SET CONSTRAINTS ALL IMMEDIATE", List.of(), 0, SqlStatement.Keys.NONE);

@@ -1,11 +1,9 @@
 package dev.lockstep.sql.server.engine;
 
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The size of the batches in which rows leave and enter an engine. */
+/** The size of the batches in which the rows of a checkpoint leave and enter an engine. */
 @NullMarked
 final class RowBatches {
   static final int BYTES_MAX = 4 << 20;
@@ -14,15 +12,9 @@ final class RowBatches {
 
   private RowBatches() {}
 
-  /** Sets how many rows are fetched next, by the longest so far. Returns that one's size. */
-  static long adapt(ResultSet results, Object[] row, long longestBefore, int batchBytes)
-      throws SQLException {
-    long bytes = bytesOf(row);
-    if (bytes > longestBefore) {
-      results.setFetchSize(
-          (int) Math.max(FETCH_ROWS_MIN, Math.min(FETCH_ROWS_MAX, batchBytes / bytes)));
-    }
-    return Math.max(bytes, longestBefore);
+  /** How many rows to fetch at once if each has so many bytes. */
+  static int fetchSize(long rowBytes) {
+    return (int) Math.max(FETCH_ROWS_MIN, Math.min(FETCH_ROWS_MAX, BYTES_MAX / rowBytes));
   }
 
   /** About the size of a row or of one of its values; never 0. */
