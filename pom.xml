@@ -100,7 +100,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <!-- A fixed timestamp makes two builds of the same sources byte-identical. -->
@@ -125,7 +125,7 @@
     <assertj.version>3.27.7</assertj.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-csv.version>1.14.1</commons-csv.version>
-    <commons-io.version>2.20.0</commons-io.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <cvss-calculator.version>1.5.1</cvss-calculator.version>
     <!-- Parses contracts. Another version must accept the same modules. Tests compare with its interpreter. -->
     <endive.version>1.2.0</endive.version>
@@ -133,38 +133,33 @@
     <!-- The protocol buffers of Fabric, and the newest gRPC; both want protobuf-java 4. -->
     <fabric-protos.version>0.3.7</fabric-protos.version>
     <grpc.version>1.86.0</grpc.version>
+    <!-- H2 and JSqlParser replay the logs of earlier releases, which these versions wrote. -->
     <h2.version>2.5.252</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- Typed services and contracts parse commands with it, so it takes only patches. -->
     <jackson.version>2.21.10</jackson.version>
     <jline.version>4.7.1</jline.version>
-    <!-- jqwik runs on JUnit Platform 1.x, so JUnit stays on the 5.x line with it. -->
+    <!-- Later versions print a notice of their own into the output of every test run. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jsqlparser.version>5.3</jsqlparser.version>
-    <junit.version>5.14.5</junit.version>
+    <junit.version>6.1.3</junit.version>
     <micrometer.version>1.18.1</micrometer.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <!-- The newest versions whose native files are published for every platform that we name. -->
     <netty.version>4.2.22.Final</netty.version>
     <netty-tcnative.version>2.0.87.Final</netty-tcnative.version>
-    <nimbus.version>10.10</nimbus.version>
+    <nimbus.version>10.11.1</nimbus.version>
     <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- Without the pin Maven takes the 3.x of grpc-protobuf, which lacks what fabric-protos needs. -->
-    <!-- Later minor versions generate code that fails -Xlint:fallthrough. -->
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <jna.version>5.19.1</jna.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <vertx.version>5.2.5</vertx.version>
 
-    <!--
-      One formatter version for all Java versions: 1.28.0 is the last google-java-format that runs
-      on Java 17, and Spotless 3.9.0 the last that accepts it on Java 25.
-    -->
-    <google-java-format.version>1.28.0</google-java-format.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
   </properties>
 
   <dependencyManagement>
@@ -487,7 +482,7 @@
         <groupId>io.vertx</groupId>
         <artifactId>vertx-core</artifactId>
         <version>${vertx.version}</version>
-        <!-- Added only when Maven runs on Java 21 or newer, so the jar would depend on the JDK that builds it. -->
+        <!-- Vert.x works with Jackson 2, which the jar has anyway. -->
         <exclusions>
           <exclusion>
             <groupId>tools.jackson.core</groupId>
@@ -499,11 +494,6 @@
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>${nimbus.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>net.java.dev.jna</groupId>
-        <artifactId>jna</artifactId>
-        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>
@@ -533,7 +523,7 @@
       <dependency>
         <groupId>org.checkerframework</groupId>
         <artifactId>checker-qual</artifactId>
-        <version>3.55.1</version>
+        <version>4.5.0</version>
       </dependency>
       <dependency>
         <groupId>org.ow2.asm</groupId>
@@ -729,11 +719,11 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <forkCount>${lockstep.testForks}</forkCount>
             <reuseForks>true</reuseForks>
-            <argLine>@{lockstep.testAgent} -Xmx${lockstep.testHeap} ${lockstep.testCompilers} -XX:+UseParallelGC -Dslf4j.internal.verbosity=ERROR</argLine>
+            <argLine>@{lockstep.testAgent} -Xmx${lockstep.testHeap} ${lockstep.testCompilers} -XX:+UseParallelGC --enable-native-access=ALL-UNNAMED -Dslf4j.internal.verbosity=ERROR</argLine>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <excludedGroups>${lockstep.excludedTags}</excludedGroups>
@@ -767,7 +757,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -782,17 +772,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.12.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
           <executions>
             <execution>
               <id>sources</id>
@@ -825,7 +815,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.8.0</version>
+          <version>1.10.2</version>
           <configuration>
             <outputDirectory>${project.build.directory}</outputDirectory>
             <updatePomFile>true</updatePomFile>
@@ -839,7 +829,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.9.1</version>
         <executions>
           <execution>
             <id>module-name</id>
@@ -868,12 +858,12 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Lockstep is built with Java 17 or newer.</message>
+                  <version>[25,)</version>
+                  <message>Lockstep is built with Java 25 or newer.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8.1,)</version>
-                  <message>Lockstep is built with Maven 3.8.1 or newer.</message>
+                  <version>[3.10,)</version>
+                  <message>Lockstep is built with Maven 3.10 or newer.</message>
                 </requireMavenVersion>
               </rules>
             </configuration>
@@ -916,7 +906,7 @@
       <id>strict</id>
       <!-- Later compilers find more to warn of, which must not keep anybody from building. -->
       <activation>
-        <jdk>[17,18)</jdk>
+        <jdk>[25,26)</jdk>
       </activation>
       <properties>
         <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>

@@ -94,7 +94,7 @@
       <!-- The packages of the compiler that Error Prone uses, as for google-java-format. -->
       <arg value="@${root}/.mvn/jvm.config"/>
       <arg value="com.sun.tools.javac.Main"/>
-      <arg line="--release 17 -encoding UTF-8 -proc:none -implicit:none -nowarn -Xmaxerrs 1000"/>
+      <arg line="--release 25 -encoding UTF-8 -proc:none -implicit:none -nowarn -Xmaxerrs 1000"/>
       <arg line="-XDcompilePolicy=simple --should-stop=ifError=FLOW"/>
       <arg value="-Xplugin:ErrorProne ${error-prone.options}"/>
       <arg value="-processorpath"/>

@@ -72,19 +72,17 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <!-- Maven 3.8 would take 1.3, which ignores the target and so checks nothing. -->
         <version>3.2.0</version>
         <dependencies>
-          <!-- The last versions of Error Prone and Checkstyle that run on Java 17. -->
           <dependency>
             <groupId>com.google.errorprone</groupId>
             <artifactId>error_prone_core</artifactId>
-            <version>2.42.0</version>
+            <version>2.54.0</version>
           </dependency>
           <dependency>
             <groupId>com.puppycrawl.tools</groupId>
             <artifactId>checkstyle</artifactId>
-            <version>12.3.1</version>
+            <version>14.6.0</version>
           </dependency>
           <dependency>
             <groupId>com.uber.nullaway</groupId>
@@ -94,7 +92,7 @@
           <dependency>
             <groupId>com.github.siom79.japicmp</groupId>
             <artifactId>japicmp</artifactId>
-            <version>0.27.0</version>
+            <version>1.1.0</version>
           </dependency>
         </dependencies>
         <executions>

@@ -152,16 +152,6 @@
                     <exclude>*-s390x.so</exclude>
                   </excludes>
                 </filter>
-                <filter>
-                  <artifact>net.java.dev.jna:jna</artifact>
-                  <includes>
-                    <include>META-INF/**</include>
-                    <include>**/*.class</include>
-                    <include>com/sun/jna/darwin-*/*</include>
-                    <include>com/sun/jna/linux-aarch64/*</include>
-                    <include>com/sun/jna/linux-x86-64/*</include>
-                  </includes>
-                </filter>
                 <!-- Metrics are served as text. The binary format has a copy of Protocol Buffers. -->
                 <filter>
                   <artifact>io.prometheus:prometheus-metrics-exposition-formats</artifact>
@@ -196,7 +186,7 @@
                     <Implementation-Title>Lockstep</Implementation-Title>
                     <Implementation-Version>${project.version}</Implementation-Version>
                     <Multi-Release>true</Multi-Release>
-                    <!-- For the crypto provider; without, newer Java versions warn. -->
+                    <!-- For the native libraries and the page cache; without it, Java warns. -->
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                     <Launcher-Agent-Class>dev.lockstep.sql.reader.release6.server.engine.H2Agent</Launcher-Agent-Class>
                     <Premain-Class>dev.lockstep.sql.reader.release6.server.engine.H2Agent</Premain-Class>
@@ -252,7 +242,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
-            <version>3.6.4</version>
+            <version>3.8.1</version>
             <executions>
               <execution>
                 <id>completion</id>

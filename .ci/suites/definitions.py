@@ -5,7 +5,7 @@ from pathlib import Path
 
 TIERS = {"suite": "all", "release-suite": "release"}
 STEPS = ("slow", "release", "large", "every", "run")
-SETTINGS = ("debian", "conda", "npm", "maven", "earlier", "java", "may-skip", "uses")
+SETTINGS = ("debian", "conda", "npm", "maven", "earlier", "may-skip", "uses")
 
 
 class Failure(Exception):

@@ -10,7 +10,6 @@ from pathlib import Path
 
 from definitions import Failure, Suite
 
-SYSTEM_TRUST = Path("/etc/ssl/certs/java/cacerts")
 LAUNCHER = "junit-platform-console-standalone"
 CLASS_PATH = "test.classpath"
 
@@ -29,18 +28,10 @@ def install(suite: Suite, folder: Path) -> dict[str, str]:
     needs = suite.settings
     environment = dict(os.environ, PROGRAMS=str(folder))
     path: list[Path] = []
-    debian = needs["debian"] + (["nodejs", "npm"] if needs["npm"] and not shutil.which("npm") else [])
-    if debian:
-        _call([".ci/install", *debian])
+    if needs["debian"]:
+        _call([".ci/install", *needs["debian"]])
     if needs["conda"]:
         path.append(_conda(folder, needs["conda"]) / "bin")
-    for version in needs["java"]:
-        home = _conda(folder, [f"openjdk={version}"]) / "lib/jvm"
-        environment["JAVA_HOME"] = str(home)
-        path.append(home / "bin")
-        # This JDK brings its own authorities, and would not trust a mirror that the system trusts.
-        if SYSTEM_TRUST.exists():
-            environment["MAVEN_OPTS"] = f"-Djavax.net.ssl.trustStore={SYSTEM_TRUST} {os.getenv('MAVEN_OPTS', '')}"
     if needs["npm"]:
         modules = _once(folder, ["npm", "install", "--ignore-scripts", *needs["npm"]]) / "node_modules"
         environment["NODE_MODULES"] = str(modules)

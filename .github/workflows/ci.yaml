@@ -18,10 +18,6 @@ concurrency:
 
 jobs:
   verify:
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [17, 25]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -33,8 +29,11 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
       - run: .ci/run
 
   suites:
@@ -67,7 +66,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/slow "$SUITE"

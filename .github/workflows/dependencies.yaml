@@ -29,7 +29,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - uses: mamba-org/setup-micromamba@v2
       - run: micromamba create -y -p "$RUNNER_TEMP/scanner" -c conda-forge osv-scanner=2.2.2

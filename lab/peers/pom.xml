@@ -16,9 +16,9 @@
   <description>Other replicated systems, run by "lockstep compare"; built in the profile "peers" only</description>
 
   <properties>
-    <aeron.version>1.47.4</aeron.version>
-    <jraft.version>1.4.0</jraft.version>
-    <ratis.version>3.2.0</ratis.version>
+    <aeron.version>1.51.0</aeron.version>
+    <jraft.version>1.4.1</jraft.version>
+    <ratis.version>3.3.1</ratis.version>
   </properties>
 
   <!--
@@ -97,7 +97,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <id>class-path</id>

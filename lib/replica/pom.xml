@@ -64,8 +64,7 @@
       <plugin>
         <groupId>io.github.git-commit-id</groupId>
         <artifactId>git-commit-id-maven-plugin</artifactId>
-        <!-- The last version that runs on Maven 3.8. -->
-        <version>9.2.0</version>
+        <version>10.1.1</version>
         <executions>
           <execution>
             <goals>

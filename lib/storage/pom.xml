@@ -24,9 +24,5 @@
       <groupId>dev.lockstep</groupId>
       <artifactId>lockstep-api</artifactId>
     </dependency>
-    <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-    </dependency>
   </dependencies>
 </project>

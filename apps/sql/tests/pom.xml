@@ -18,17 +18,17 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <flyway.version>11.20.0</flyway.version>
-    <hibernate.version>6.6.5.Final</hibernate.version>
-    <hikaricp.version>7.0.2</hikaricp.version>
-    <jdbi.version>3.49.0</jdbi.version>
-    <jooq.version>3.19.15</jooq.version>
-    <liquibase.version>4.31.0</liquibase.version>
-    <mybatis.version>3.5.19</mybatis.version>
-    <jobrunr.version>8.7.0</jobrunr.version>
+    <flyway.version>13.15.0</flyway.version>
+    <hibernate.version>7.4.18.Final</hibernate.version>
+    <hikaricp.version>7.1.0</hikaricp.version>
+    <jdbi.version>3.56.0</jdbi.version>
+    <jooq.version>3.21.10</jooq.version>
+    <liquibase.version>5.0.5</liquibase.version>
+    <mybatis.version>3.6.0</mybatis.version>
+    <jobrunr.version>9.1.1</jobrunr.version>
     <quartz.version>2.5.2</quartz.version>
-    <spring-batch.version>5.2.6</spring-batch.version>
-    <spring.version>6.2.2</spring.version>
+    <spring-batch.version>6.1.1</spring-batch.version>
+    <spring.version>7.1.1</spring.version>
     <sqlline.version>1.12.0</sqlline.version>
   </properties>
 

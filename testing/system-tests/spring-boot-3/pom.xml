@@ -18,7 +18,7 @@
   <name>Lockstep under Spring Boot 3</name>
 
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

@@ -13,7 +13,7 @@ final class KeyPairs {
     try {
       return KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java 17 platform must offer Ed25519", e);
+      throw new IllegalStateException("every Java platform must offer Ed25519", e);
     }
   }
 
@@ -23,7 +23,7 @@ final class KeyPairs {
       generator.initialize(new ECGenParameterSpec("secp256r1"));
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java 17 platform must offer P-256", e);
+      throw new IllegalStateException("every Java platform must offer P-256", e);
     }
   }
 }

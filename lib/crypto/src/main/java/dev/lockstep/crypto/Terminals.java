@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a terminal from a file or a pipe. {@link System#console} alone does not: Java 22 to 24
+ * Tells a terminal from a file or a pipe. {@link System#console} alone does not: some providers
  * return a console even when the standard streams are redirected.
  */
 @NullMarked
@@ -21,13 +21,6 @@ public final class Terminals {
   @SuppressWarnings("SystemConsoleNull") // followed by isTerminal
   public static @Nullable Console console() {
     Console console = System.console();
-    if (console == null || Runtime.version().feature() < 22) {
-      return console;
-    }
-    try {
-      return (boolean) Console.class.getMethod("isTerminal").invoke(console) ? console : null;
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("Console.isTerminal exists since Java 22", e);
-    }
+    return console != null && console.isTerminal() ? console : null;
   }
 }

@@ -88,6 +88,7 @@ public abstract class TypedService extends StoredService
    *
    * @throws IllegalArgumentException naming the method, field or type that cannot be replicated
    */
+  @SuppressWarnings("this-escape") // The parts keep the reference, and use it only in calls.
   protected TypedService(ServiceHost host, Class<?> api) {
     super(host, true);
     methods = TypedMethod.allOf(api);
@@ -371,20 +372,19 @@ public abstract class TypedService extends StoredService
           context.isOrdered(),
           "not-a-read",
           "this method changes the state, so it must be ordered");
-      return timers.afterThoseItMeets(
-          () -> {
-            long before = scope.bytesWithoutNewShapes();
-            scope.writing(Shapes.METHODS);
-            byte[] reply = method.call(this, command, from, version, callersOrganisation);
-            if (step != null) {
-              step.take(scope.store, context.client());
-            }
-            String excess = quota.excess(scope.bytesWithoutNewShapes() - before);
-            if (excess != null) {
-              throw new RefusedException(QUOTA_EXCEEDED, excess);
-            }
-            return reply;
-          });
+      return timers.afterThoseItMeets(() -> {
+        long before = scope.bytesWithoutNewShapes();
+        scope.writing(Shapes.METHODS);
+        byte[] reply = method.call(this, command, from, version, callersOrganisation);
+        if (step != null) {
+          step.take(scope.store, context.client());
+        }
+        String excess = quota.excess(scope.bytesWithoutNewShapes() - before);
+        if (excess != null) {
+          throw new RefusedException(QUOTA_EXCEEDED, excess);
+        }
+        return reply;
+      });
     } catch (RefusedException e) {
       return TypedCalls.refusal(e);
     }

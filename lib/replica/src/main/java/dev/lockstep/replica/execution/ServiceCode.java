@@ -201,6 +201,7 @@ public final class ServiceCode {
     return List.of();
   }
 
+  @SuppressWarnings("deprecation") // The class loader resolves them so, and a URI is stricter.
   private static List<URL> librariesOf(URL jar, @Nullable Manifest manifest) {
     String named =
         manifest == null ? null : manifest.getMainAttributes().getValue(Attributes.Name.CLASS_PATH);

@@ -85,7 +85,7 @@ final class MemoryGuard implements NotificationListener, AutoCloseable {
    * @param end ends it; any thread
    */
   void begin(Runnable end) {
-    long thread = Thread.currentThread().getId();
+    long thread = Thread.currentThread().threadId();
     long before = THREADS.getThreadAllocatedBytes(thread);
     Running statement = new Running(thread, before, end, new AtomicBoolean());
     running.put(thread, statement);
@@ -93,7 +93,7 @@ final class MemoryGuard implements NotificationListener, AutoCloseable {
 
   /** The calling thread has done its statement. */
   void end() {
-    running.remove(Thread.currentThread().getId());
+    running.remove(Thread.currentThread().threadId());
   }
 
   private synchronized long usedAfterCollection() {

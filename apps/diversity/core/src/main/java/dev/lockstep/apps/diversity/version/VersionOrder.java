@@ -5,10 +5,7 @@ import java.util.regex.Pattern;
 import org.apache.maven.artifact.versioning.ComparableVersion;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * The order of versions in an OSV ecosystem. The distributions' rules are written out here, because
- * the library that has them, versatile, needs Java 21.
- */
+/** The order of versions in an OSV ecosystem. */
 @NullMarked
 public enum VersionOrder {
   DPKG("(\\d+:\\d[A-Za-z0-9.+~:-]*|\\d[A-Za-z0-9.+~-]*)(?<!-)"),

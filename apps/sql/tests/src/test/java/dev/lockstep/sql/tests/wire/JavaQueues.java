@@ -26,11 +26,12 @@ import org.quartz.Scheduler;
 import org.quartz.TriggerBuilder;
 import org.quartz.impl.SchedulerRepository;
 import org.quartz.impl.StdSchedulerFactory;
-import org.springframework.batch.core.JobExecution;
-import org.springframework.batch.core.JobParametersBuilder;
-import org.springframework.batch.core.launch.support.TaskExecutorJobLauncher;
+import org.springframework.batch.core.configuration.support.MapJobRegistry;
+import org.springframework.batch.core.job.JobExecution;
+import org.springframework.batch.core.job.parameters.JobParametersBuilder;
+import org.springframework.batch.core.launch.support.TaskExecutorJobOperator;
 import org.springframework.batch.core.repository.JobRepository;
-import org.springframework.batch.core.repository.support.JobRepositoryFactoryBean;
+import org.springframework.batch.core.repository.support.JdbcJobRepositoryFactoryBean;
 import org.springframework.batch.core.step.builder.StepBuilder;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
@@ -88,12 +89,11 @@ public final class JavaQueues {
       try {
         scheduler.enqueue(
             IntStream.range(0, jobs)
-                .mapToObj(
-                    number -> {
-                      Count job = new Count();
-                      job.number = number;
-                      return job;
-                    }));
+                .mapToObj(number -> {
+                  Count job = new Count();
+                  job.number = number;
+                  return job;
+                }));
         await(() -> storage.countJobs(StateName.SUCCEEDED) == jobs);
       } finally {
         JobRunr.destroy();
@@ -122,11 +122,10 @@ public final class JavaQueues {
                   JobBuilder.newJob(Tick.class).withIdentity("" + i).build(),
                   TriggerBuilder.newTrigger().startNow().build());
         }
-        await(
-            () ->
-                new JdbcTemplate(pool)
-                        .queryForObject("SELECT count(*) FROM qrtz_triggers", Integer.class)
-                    == 0);
+        await(() ->
+            new JdbcTemplate(pool)
+                    .queryForObject("SELECT count(*) FROM qrtz_triggers", Integer.class)
+                == 0);
       } finally {
         for (Scheduler each : schedulers) {
           each.shutdown(true);
@@ -182,7 +181,7 @@ public final class JavaQueues {
       JdbcTemplate jdbc = new JdbcTemplate(pool);
       jdbc.execute("CREATE TABLE done (number int)");
       JdbcTransactionManager transactions = new JdbcTransactionManager(pool);
-      JobRepositoryFactoryBean factory = new JobRepositoryFactoryBean();
+      JdbcJobRepositoryFactoryBean factory = new JdbcJobRepositoryFactoryBean();
       factory.setDataSource(pool);
       factory.setTransactionManager(transactions);
       factory.afterPropertiesSet();
@@ -190,20 +189,21 @@ public final class JavaQueues {
       Queue<Integer> items = new ConcurrentLinkedQueue<>(IntStream.range(0, jobs).boxed().toList());
       SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor();
       threads.setConcurrencyLimit(WORKERS);
-      TaskExecutorJobLauncher launcher = new TaskExecutorJobLauncher();
+      TaskExecutorJobOperator launcher = new TaskExecutorJobOperator();
       launcher.setJobRepository(repository);
+      launcher.setJobRegistry(new MapJobRegistry());
       launcher.afterPropertiesSet();
       JobExecution execution =
-          launcher.run(
+          launcher.start(
               new org.springframework.batch.core.job.builder.JobBuilder("load", repository)
                   .start(
                       new StepBuilder("count", repository)
-                          .<Integer, Integer>chunk(5, transactions)
+                          .<Integer, Integer>chunk(5)
+                          .transactionManager(transactions)
                           .reader(items::poll)
-                          .writer(
-                              chunk ->
-                                  chunk.forEach(
-                                      number -> jdbc.update("INSERT INTO done VALUES (?)", number)))
+                          .writer(chunk ->
+                              chunk.forEach(
+                                  number -> jdbc.update("INSERT INTO done VALUES (?)", number)))
                           .taskExecutor(threads)
                           .build())
                   .build(),
