@@ -67,9 +67,8 @@ public final class SelectInputs {
     Files.write(
         output.resolve("class-files.txt"),
         built.stream()
-            .map(
-                module ->
-                    slashed(root.relativize(module.resolve("target/classes"))) + "/**/*.class")
+            .map(module ->
+                slashed(root.relativize(module.resolve("target/classes"))) + "/**/*.class")
             .toList());
   }
 

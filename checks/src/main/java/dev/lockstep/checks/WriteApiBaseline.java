@@ -146,23 +146,21 @@ public final class WriteApiBaseline {
             field -> !manual.words.contains(field.getName()) && !isHidden(field.getAccessFlags()));
     // An abstract method stays, because a program that implements the type must have it.
     type.getMethods()
-        .removeIf(
-            method ->
-                !isHidden(method.getAccessFlags())
-                    && !Modifier.isAbstract(method.getAccessFlags())
-                    && (method.getAttribute(DeprecatedAttribute.tag) != null
-                        || !manual.teaches(type, method)));
+        .removeIf(method ->
+            !isHidden(method.getAccessFlags())
+                && !Modifier.isAbstract(method.getAccessFlags())
+                && (method.getAttribute(DeprecatedAttribute.tag) != null
+                    || !manual.teaches(type, method)));
     type.getFields()
         .removeIf(f -> isHidden(f.getAccessFlags()) && !f.getName().equals("serialVersionUID"));
     // japicmp takes a class without any constructor for one that can be extended.
     boolean isOpen = !Modifier.isFinal(type.getAccessFlags());
     type.getMethods()
-        .removeIf(
-            method ->
-                isHidden(method.getAccessFlags())
-                    && !(isOpen
-                        && method.isConstructor()
-                        && AccessFlag.isPrivate(method.getAccessFlags())));
+        .removeIf(method ->
+            isHidden(method.getAccessFlags())
+                && !(isOpen
+                    && method.isConstructor()
+                    && AccessFlag.isPrivate(method.getAccessFlags())));
     type.getMethods().forEach(MethodInfo::removeCodeAttribute);
     // Javassist cannot renumber the constants of these when it compacts the constant pool.
     List.of("BootstrapMethods", "Record", "PermittedSubclasses").forEach(type::removeAttribute);

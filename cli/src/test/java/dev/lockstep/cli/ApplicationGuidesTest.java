@@ -27,9 +27,8 @@ class ApplicationGuidesTest extends ShellBlocks {
             "applications/shards.md")) {
       split(ManualPage.DOCS.resolve(page))
           .filter(text -> BLOCK.matcher(text).find())
-          .forEach(
-              text ->
-                  all.add(Named.of(page + ": " + text.lines().findFirst().orElseThrow(), text)));
+          .forEach(text ->
+              all.add(Named.of(page + ": " + text.lines().findFirst().orElseThrow(), text)));
     }
     return all.stream();
   }

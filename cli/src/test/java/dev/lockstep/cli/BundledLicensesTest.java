@@ -53,9 +53,8 @@ class BundledLicensesTest {
         Files.readAllLines(TABLE).stream()
             .filter(line -> line.startsWith("| `"))
             .map(line -> line.split("\\|"))
-            .map(
-                cells ->
-                    new Row(found(QUOTED, cells[1]), cells[3].strip(), found(QUOTED, cells[4])))
+            .map(cells ->
+                new Row(found(QUOTED, cells[1]), cells[3].strip(), found(QUOTED, cells[4])))
             .toList();
     libraries = new ArrayList<>(bundledBy(Path.of(".")));
     libraries.addAll(bundledBy(DRIVER));

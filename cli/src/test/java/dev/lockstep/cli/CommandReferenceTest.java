@@ -85,17 +85,15 @@ class CommandReferenceTest {
   private static Map<String, String> commonOptions(CommandSpec main) {
     Map<String, Map<String, Integer>> uses = new TreeMap<>();
     options(main)
-        .forEach(
-            option ->
-                uses.computeIfAbsent(option.longestName(), name -> new TreeMap<>())
-                    .merge(row(option), 1, Integer::sum));
+        .forEach(option ->
+            uses.computeIfAbsent(option.longestName(), name -> new TreeMap<>())
+                .merge(row(option), 1, Integer::sum));
     Map<String, String> common = new TreeMap<>();
-    uses.forEach(
-        (name, rows) ->
-            rows.entrySet().stream()
-                .filter(row -> row.getValue() >= COMMON_FROM)
-                .max(Map.Entry.comparingByValue())
-                .ifPresent(row -> common.put(name, row.getKey())));
+    uses.forEach((name, rows) ->
+        rows.entrySet().stream()
+            .filter(row -> row.getValue() >= COMMON_FROM)
+            .max(Map.Entry.comparingByValue())
+            .ifPresent(row -> common.put(name, row.getKey())));
     return common;
   }
 
@@ -151,10 +149,9 @@ class CommandReferenceTest {
     return command.qualifiedName()
         + Stream.of(command.parent(), command)
             .flatMap(each -> each.positionalParameters().stream())
-            .map(
-                each ->
-                    (each.arity().min() == 0 ? " [%s%s]" : " %s%s")
-                        .formatted(each.paramLabel(), each.isMultiValue() ? "..." : ""))
+            .map(each ->
+                (each.arity().min() == 0 ? " [%s%s]" : " %s%s")
+                    .formatted(each.paramLabel(), each.isMultiValue() ? "..." : ""))
             .collect(Collectors.joining());
   }
 

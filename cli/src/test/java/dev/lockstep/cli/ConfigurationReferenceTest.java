@@ -96,11 +96,10 @@ class ConfigurationReferenceTest {
     section.put("not-a-key-of-any-file", 1);
     YAML.writeValue(file.toFile(), root);
     Throwable refusal =
-        catchThrowable(
-            () -> {
-              ReplicaDirectory.open(folder.resolve("c/replica-0"));
-              ClientDirectory.open(folder.resolve("c/client"));
-            });
+        catchThrowable(() -> {
+          ReplicaDirectory.open(folder.resolve("c/replica-0"));
+          ClientDirectory.open(folder.resolve("c/client"));
+        });
     section.remove("not-a-key-of-any-file");
     Files.writeString(file, original);
     assertThat(refusal).hasMessageContaining("the keys there are ");

@@ -110,14 +110,13 @@ class ConformanceTest extends GroupTest {
 
   private void rollUnderLoad() throws Exception {
     FutureTask<Void> load =
-        new FutureTask<>(
-            () -> {
-              while (rolling) {
-                usage.write(CLIENT, writes++);
-                Thread.sleep(500);
-              }
-              return null;
-            });
+        new FutureTask<>(() -> {
+          while (rolling) {
+            usage.write(CLIENT, writes++);
+            Thread.sleep(500);
+          }
+          return null;
+        });
     new Thread(load).start();
     try {
       group.ok("roll @g --timeout 180");

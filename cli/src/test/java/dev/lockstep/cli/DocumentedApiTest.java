@@ -106,9 +106,8 @@ class DocumentedApiTest {
     try (ZipFile baseline = new ZipFile(BASELINE.toFile())) {
       taught
           .keySet()
-          .removeIf(
-              type ->
-                  isListed(type) || baseline.getEntry(type.replace('.', '/') + ".class") != null);
+          .removeIf(type ->
+              isListed(type) || baseline.getEntry(type.replace('.', '/') + ".class") != null);
     }
     assertThat(taught).as("classes to add to checks/api-packages.txt, or to NOT_TAUGHT").isEmpty();
   }

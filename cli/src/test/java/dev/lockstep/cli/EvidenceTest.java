@@ -91,11 +91,10 @@ class EvidenceTest extends GroupTest {
     load(5000);
     group.ok("trust @g @trust");
     List<CompletableFuture<String>> runs =
-        Stream.generate(
-                () ->
-                    CompletableFuture.supplyAsync(
-                        () -> group.ok("ledger mirror @g @m --commands"),
-                        task -> new Thread(task).start()))
+        Stream.generate(() ->
+                CompletableFuture.supplyAsync(
+                    () -> group.ok("ledger mirror @g @m --commands"),
+                    task -> new Thread(task).start()))
             .limit(3)
             .toList();
     runs.forEach(run -> assertThat(run.join()).doesNotContain("repaired"));

@@ -45,14 +45,13 @@ final class FormerManagers {
     try (ServiceProxy proxy =
         ClientFolders.connect(ClientFolders.open(group.path("g")), Duration.ofSeconds(60))) {
       GroupManager manager = new GroupManager(cluster.cluster(), proxy, List.of());
-      assertThatThrownBy(
-              () ->
-                  manager.change(
-                      now -> now,
-                      change ->
-                          new ViewProposal(cluster.cluster(), change, List.of(), List.of())
-                              .sign(claimed, keys),
-                      60))
+      assertThatThrownBy(() ->
+              manager.change(
+                  now -> now,
+                  change ->
+                      new ViewProposal(cluster.cluster(), change, List.of(), List.of())
+                          .sign(claimed, keys),
+                  60))
           .as("former managers change the group")
           .hasMessageContaining("signatures");
       if (workload != Workload.SQL && claimed.rulesVersion() > RulesVersion.FIRST) {

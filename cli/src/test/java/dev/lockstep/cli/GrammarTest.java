@@ -58,13 +58,11 @@ class GrammarTest extends GroupTest {
     assertThat(
             commands()
                 .filter(each -> each.subcommands().isEmpty() && each.findOption("--listen") == null)
-                .filter(
-                    each ->
-                        each.name()
-                                .matches("status|show|list|history|verify|audit|check|replay|bench")
-                            || each.usageMessage()
-                                .description()[0]
-                                .matches("(Show|List|Verify|Check) .*"))
+                .filter(each ->
+                    each.name().matches("status|show|list|history|verify|audit|check|replay|bench")
+                        || each.usageMessage()
+                            .description()[0]
+                            .matches("(Show|List|Verify|Check) .*"))
                 .filter(each -> each.findOption("--json") == null)
                 .map(GrammarTest::line))
         .isEmpty();

@@ -21,10 +21,9 @@ class HealthTest extends KvGroupTest {
   void theManualListsEveryCondition() throws Exception {
     String page = Files.readString(Path.of("../docs/operate/health.md"));
     assertThat(Condition.Code.values())
-        .allMatch(
-            code ->
-                page.contains(
-                    ("| `" + code + "` | " + code.severity() + " |").toLowerCase(Locale.ROOT)));
+        .allMatch(code ->
+            page.contains(
+                ("| `" + code + "` | " + code.severity() + " |").toLowerCase(Locale.ROOT)));
   }
 
   @Test

@@ -67,12 +67,11 @@ class HostSeamsTest {
   }
 
   private static Iterable<JavaClass> host() {
-    return ArchConfiguration.withThreadLocalScope(
-        configuration -> {
-          configuration.setResolveMissingDependenciesFromClassPath(false);
-          return new ClassFileImporter()
-              .withImportOption(new ImportOption.DoNotIncludeTests())
-              .importPackages("dev.lockstep.replica", "dev.lockstep.storage");
-        });
+    return ArchConfiguration.withThreadLocalScope(configuration -> {
+      configuration.setResolveMissingDependenciesFromClassPath(false);
+      return new ClassFileImporter()
+          .withImportOption(new ImportOption.DoNotIncludeTests())
+          .importPackages("dev.lockstep.replica", "dev.lockstep.storage");
+    });
   }
 }

@@ -51,11 +51,10 @@ abstract class KvGroupTest extends GroupTest {
   final void assertAllIsThere() throws IOException {
     try (ServiceProxy proxy = client()) {
       KeyValueStore store = new KeyValueStore(proxy);
-      written.forEach(
-          (key, value) ->
-              assertThat(Arrays.equals(store.get(key.getBytes(UTF_8)).orElseThrow().value(), value))
-                  .as(key)
-                  .isTrue());
+      written.forEach((key, value) ->
+          assertThat(Arrays.equals(store.get(key.getBytes(UTF_8)).orElseThrow().value(), value))
+              .as(key)
+              .isTrue());
     }
   }
 

@@ -251,10 +251,9 @@ class LargestResultsTest extends GroupTest {
   private static <T> List<T> atOnce(int count, IntFunction<T> call) {
     List<CompletableFuture<T>> calls =
         IntStream.range(0, count)
-            .mapToObj(
-                i ->
-                    CompletableFuture.supplyAsync(
-                        () -> call.apply(i), task -> new Thread(task).start()))
+            .mapToObj(i ->
+                CompletableFuture.supplyAsync(
+                    () -> call.apply(i), task -> new Thread(task).start()))
             .toList();
     return calls.stream().map(CompletableFuture::join).toList();
   }

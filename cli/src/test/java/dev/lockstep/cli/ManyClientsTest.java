@@ -173,12 +173,11 @@ class ManyClientsTest {
   private static CompletableFuture<Long> put(Invoker client, int number, byte[] value) {
     return new KeyValueStore(client)
         .putAsync(new byte[] {(byte) (number % 64)}, value)
-        .exceptionallyCompose(
-            failure ->
-                failure.getCause() instanceof InvocationException known
-                        && known.outcome() == InvocationException.Outcome.BUSY
-                    ? put(client, number, value)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            failure.getCause() instanceof InvocationException known
+                    && known.outcome() == InvocationException.Outcome.BUSY
+                ? put(client, number, value)
+                : CompletableFuture.failedFuture(failure));
   }
 
   private void burst(RunningGroup group) throws Exception {

@@ -48,13 +48,12 @@ class ModuleRulesTest {
       folders(KIT).stream().map(ModuleRulesTest::name).toList();
 
   private static final JavaClasses CLASSES =
-      ArchConfiguration.withThreadLocalScope(
-          configuration -> {
-            configuration.setResolveMissingDependenciesFromClassPath(false);
-            return new ClassFileImporter()
-                .withImportOption(ModuleRulesTest::isChecked)
-                .importPackages("dev.lockstep");
-          });
+      ArchConfiguration.withThreadLocalScope(configuration -> {
+        configuration.setResolveMissingDependenciesFromClassPath(false);
+        return new ClassFileImporter()
+            .withImportOption(ModuleRulesTest::isChecked)
+            .importPackages("dev.lockstep");
+      });
 
   private static boolean isChecked(Location location) {
     return !location.matches(SKIPPED);
@@ -112,11 +111,10 @@ class ModuleRulesTest {
     }
     assertThat(layerOf).doesNotContainValue(-1);
     assertThat(uses.get("lockstep-replica")).contains("lockstep-protocol");
-    uses.forEach(
-        (artifact, used) ->
-            assertThat(used)
-                .as("the dependencies of %s", artifact)
-                .allMatch(other -> layerOf.getOrDefault(other, 0) <= layerOf.get(artifact)));
+    uses.forEach((artifact, used) ->
+        assertThat(used)
+            .as("the dependencies of %s", artifact)
+            .allMatch(other -> layerOf.getOrDefault(other, 0) <= layerOf.get(artifact)));
   }
 
   private static List<String> inPom(String module, String path) throws Exception {
@@ -167,10 +165,9 @@ class ModuleRulesTest {
             CLASSES.stream()
                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                 .filter(use -> !applicationOf(use.getTargetClass()).isEmpty())
-                .filter(
-                    use ->
-                        !applicationOf(use.getTargetClass())
-                            .equals(applicationOf(use.getOriginClass()))))
+                .filter(use ->
+                    !applicationOf(use.getTargetClass())
+                        .equals(applicationOf(use.getOriginClass()))))
         .isEmpty();
   }
 

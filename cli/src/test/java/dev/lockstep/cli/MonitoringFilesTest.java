@@ -51,9 +51,8 @@ class MonitoringFilesTest {
             .toList();
     assertThat(used)
         .hasSizeGreaterThan(20)
-        .allSatisfy(
-            series ->
-                assertThat(published).containsPattern("\n" + Pattern.quote(series) + "[ {,}]"));
+        .allSatisfy(series ->
+            assertThat(published).containsPattern("\n" + Pattern.quote(series) + "[ {,}]"));
   }
 
   @Test

@@ -40,19 +40,17 @@ class QuantitiesTest {
     List<OptionSpec> counting =
         options(Main.commandLine())
             .filter(option -> option.auxiliaryTypes()[0] != String.class)
-            .filter(
-                option ->
-                    option.paramLabel().matches("S|SECONDS|DAYS|BYTES|.*=MS")
-                        || option.longestName().matches("--(seconds|days|timeout|.+-bytes)"))
+            .filter(option ->
+                option.paramLabel().matches("S|SECONDS|DAYS|BYTES|.*=MS")
+                    || option.longestName().matches("--(seconds|days|timeout|.+-bytes)"))
             .filter(option -> !option.typeInfo().isBoolean())
             .toList();
     assertThat(counting)
         .hasSizeGreaterThan(30)
-        .allSatisfy(
-            option ->
-                assertThat(option.converters())
-                    .as(option.command().qualifiedName() + " " + option.longestName())
-                    .anyMatch(each -> each.getClass().getEnclosingClass() == Quantities.class));
+        .allSatisfy(option ->
+            assertThat(option.converters())
+                .as(option.command().qualifiedName() + " " + option.longestName())
+                .anyMatch(each -> each.getClass().getEnclosingClass() == Quantities.class));
   }
 
   private static Stream<OptionSpec> options(CommandLine command) {

@@ -126,9 +126,8 @@ final class ReleaseFolders {
                       Files.readString(file)
                           .replace("FABRIC_TEST_DATA", FABRIC)
                           .replace("FIXTURE_FOLDER", group.path("").toString()))
-                  .replaceAll(
-                      port ->
-                          port.group(1) + (group.basePort() + Integer.parseInt(port.group(2)))));
+                  .replaceAll(port ->
+                      port.group(1) + (group.basePort() + Integer.parseInt(port.group(2)))));
         }
         if (file.endsWith("client.yaml")) {
           clients.add(file.getParent());

@@ -70,23 +70,23 @@ final class Shop {
         group,
         folder,
         """
-    package shop;
-    import dev.lockstep.api.*;
-    import java.io.*;
-    public final class Shop implements Service {
-      private long n;
-      public byte[] executeUnordered(byte[] query, MessageContext context) { return ("" + n).getBytes(); }
-      public byte[] executeOrdered(byte[] command, MessageContext context) {
-        if (command.length == 0) return executeUnordered(command, context);
-        long x = Long.parseLong(new String(command));
-        String reply = "ok";
-        %s
-        return reply.getBytes();
-      }
-      public Snapshot snapshot() { long now = n; return out -> new DataOutputStream(out).writeLong(now); }
-      public void restore(InputStream in) throws IOException { n = new DataInputStream(in).readLong(); }
-    }
-    """
+        package shop;
+        import dev.lockstep.api.*;
+        import java.io.*;
+        public final class Shop implements Service {
+          private long n;
+          public byte[] executeUnordered(byte[] query, MessageContext context) { return ("" + n).getBytes(); }
+          public byte[] executeOrdered(byte[] command, MessageContext context) {
+            if (command.length == 0) return executeUnordered(command, context);
+            long x = Long.parseLong(new String(command));
+            String reply = "ok";
+            %s
+            return reply.getBytes();
+          }
+          public Snapshot snapshot() { long now = n; return out -> new DataOutputStream(out).writeLong(now); }
+          public void restore(InputStream in) throws IOException { n = new DataInputStream(in).readLong(); }
+        }
+        """
             .formatted(rule));
   }
 

@@ -79,19 +79,17 @@ class SlowSuitesTest {
       String use = "(?:extends |implements [^{]*|@)\\b" + name(slow.get(i)) + "\\b(?!\\.)";
       addMatches(sources, Pattern.compile(use), slow);
     }
-    slow.removeIf(
-        file ->
-            sources.get(file).matches("(?s).*(abstract class|interface) " + name(file) + " .*"));
+    slow.removeIf(file ->
+        sources.get(file).matches("(?s).*(abstract class|interface) " + name(file) + " .*"));
     return slow;
   }
 
   private static void addMatches(Map<Path, String> sources, Pattern pattern, List<Path> found) {
-    sources.forEach(
-        (file, text) -> {
-          if (!found.contains(file) && pattern.matcher(text).find()) {
-            found.add(file);
-          }
-        });
+    sources.forEach((file, text) -> {
+      if (!found.contains(file) && pattern.matcher(text).find()) {
+        found.add(file);
+      }
+    });
   }
 
   private static String name(Path source) {

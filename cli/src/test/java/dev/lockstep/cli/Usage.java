@@ -37,10 +37,8 @@ class Usage {
     Map<String, Usage> all = new TreeMap<>();
     GrammarTest.commands()
         .filter(each -> each.name().equals("init") && each.parent().parent() != null)
-        .forEach(
-            each ->
-                all.put(
-                    each.parent().name(), new Usage(each.parent().name(), GrammarTest.line(each))));
+        .forEach(each ->
+            all.put(each.parent().name(), new Usage(each.parent().name(), GrammarTest.line(each))));
     Usages.known().forEach(each -> all.put(each.name, each));
     return all.values().stream();
   }

@@ -88,15 +88,11 @@ final class Verifiers {
       String verify = "notary verify --trust @trust-" + file + " ";
       assertThat(all)
           .as("the spends of state %d that trust file %d accepts", state, file)
-          .filteredOn(
-              each ->
-                  group
-                          .run(
-                              verify
-                                  + each.receipt
-                                  + NotaryYearsTest.spend(each.transaction, state))
-                          .code()
-                      == 0)
+          .filteredOn(each ->
+              group
+                      .run(verify + each.receipt + NotaryYearsTest.spend(each.transaction, state))
+                      .code()
+                  == 0)
           .hasSizeLessThan(2);
     }
     return true;
@@ -128,9 +124,8 @@ final class Verifiers {
     List<Path> files;
     try (Stream<Path> all = Files.walk(group.path("mirror-" + generation))) {
       files =
-          all.filter(
-                  file ->
-                      Files.isRegularFile(file) && file.toString().matches(".*/(tile/.*|commands)"))
+          all.filter(file ->
+                  Files.isRegularFile(file) && file.toString().matches(".*/(tile/.*|commands)"))
               .sorted()
               .toList();
     }

@@ -116,10 +116,9 @@ class VouchedBackupTest extends KvGroupTest {
       files =
           all.filter(file -> Files.isRegularFile(file) && file.toFile().length() > 0)
               .sorted()
-              .flatMap(
-                  file ->
-                      Collections.nCopies(file.toString().matches(".*(seg|ckpt)") ? 5 : 1, file)
-                          .stream())
+              .flatMap(file ->
+                  Collections.nCopies(file.toString().matches(".*(seg|ckpt)") ? 5 : 1, file)
+                      .stream())
               .toList();
     }
     Path file = files.get(random.nextInt(files.size()));

@@ -61,9 +61,8 @@ enum Workload {
           proxy -> {
             NotaryClient notary = new NotaryClient(new LedgerClient(proxy));
             return IntStream.range(0, below)
-                .filter(
-                    state ->
-                        notary.consumed(StateRef.parse("%064x:%d".formatted(0, state))).isPresent())
+                .filter(state ->
+                    notary.consumed(StateRef.parse("%064x:%d".formatted(0, state))).isPresent())
                 .boxed()
                 .collect(Collectors.toSet());
           });

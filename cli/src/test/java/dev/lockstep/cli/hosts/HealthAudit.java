@@ -30,11 +30,10 @@ record HealthAudit(HostedLockstep group, SoftAssertions checks) {
       if (HostedGroup.now() - since > SHOWS_WITHIN_MILLIS) {
         break;
       }
-      hidden.removeIf(
-          fault ->
-              fault.causes.isEmpty()
-                  || !Collections.disjoint(fault.causes, shown)
-                  || (faults.size() > 1 && fault == HostFault.SLOW_LINK));
+      hidden.removeIf(fault ->
+          fault.causes.isEmpty()
+              || !Collections.disjoint(fault.causes, shown)
+              || (faults.size() > 1 && fault == HostFault.SLOW_LINK));
       Thread.sleep(500);
     }
     checks.assertThat(hidden).as("hidden among %s, which show as %s", faults, codes()).isEmpty();

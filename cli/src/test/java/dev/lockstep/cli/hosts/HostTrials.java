@@ -39,11 +39,10 @@ final class HostTrials {
   /** Takes the folder, the system, the plan, the seed and perhaps a released jar. */
   public static void main(String[] args) throws Exception {
     Thread.currentThread()
-        .setUncaughtExceptionHandler(
-            (thread, e) -> {
-              e.printStackTrace();
-              System.exit(1);
-            });
+        .setUncaughtExceptionHandler((thread, e) -> {
+          e.printStackTrace();
+          System.exit(1);
+        });
     Hosts hosts = new Hosts(Path.of(args[0]), args[1].equals("byzantine") ? 4 : 3);
     Optional<String> jar = Stream.of(args).skip(4).findFirst();
     HostedGroup group =

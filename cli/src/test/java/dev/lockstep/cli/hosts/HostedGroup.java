@@ -73,15 +73,14 @@ abstract class HostedGroup {
 
   void startWriting() throws Exception {
     Thread writer =
-        new Thread(
-            () -> {
-              while (true) {
-                if (write()) {
-                  writes.add(now());
-                }
-                LockSupport.parkNanos(50_000_000);
-              }
-            });
+        new Thread(() -> {
+          while (true) {
+            if (write()) {
+              writes.add(now());
+            }
+            LockSupport.parkNanos(50_000_000);
+          }
+        });
     writer.setDaemon(true);
     writer.start();
     Await.until("writes", () -> writes.size() > 40);

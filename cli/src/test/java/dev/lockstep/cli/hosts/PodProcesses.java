@@ -106,9 +106,8 @@ final class PodProcesses {
       command.add("lockstep");
     }
     Stream.of("command", "args")
-        .forEach(
-            key ->
-                container.path(key).forEach(word -> command.add(expand(word.asText(), variables))));
+        .forEach(key ->
+            container.path(key).forEach(word -> command.add(expand(word.asText(), variables))));
     processes.put(
         own,
         new ProcessBuilder(command)

@@ -129,11 +129,10 @@ public final class SettlementService extends TypedService implements Settlement 
   private void net() {
     while (cash.size() > 0) {
       positions()
-          .forEach(
-              (member, amount) -> {
-                feed.append(new Netted(member, amount));
-                cash.remove(member);
-              });
+          .forEach((member, amount) -> {
+            feed.append(new Netted(member, amount));
+            cash.remove(member);
+          });
     }
   }
 

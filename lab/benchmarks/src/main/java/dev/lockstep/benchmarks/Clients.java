@@ -68,11 +68,10 @@ public final class Clients implements AutoCloseable {
   /** The same, each making ordered or unordered calls. */
   public List<Caller> callers(boolean unordered) {
     return invokers.stream()
-        .map(
-            invoker ->
-                unordered
-                    ? (Caller) invoker::invokeUnorderedAsync
-                    : (Caller) invoker::invokeOrderedAsync)
+        .map(invoker ->
+            unordered
+                ? (Caller) invoker::invokeUnorderedAsync
+                : (Caller) invoker::invokeOrderedAsync)
         .toList();
   }
 
@@ -82,12 +81,11 @@ public final class Clients implements AutoCloseable {
       return callers(readPercent == 100);
     }
     return invokers.stream()
-        .<Caller>map(
-            invoker ->
-                operation ->
-                    ThreadLocalRandom.current().nextInt(100) < readPercent
-                        ? invoker.invokeUnorderedAsync(operation)
-                        : invoker.invokeOrderedAsync(operation))
+        .<Caller>map(invoker ->
+            operation ->
+                ThreadLocalRandom.current().nextInt(100) < readPercent
+                    ? invoker.invokeUnorderedAsync(operation)
+                    : invoker.invokeOrderedAsync(operation))
         .toList();
   }
 

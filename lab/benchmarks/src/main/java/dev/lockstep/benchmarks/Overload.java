@@ -221,12 +221,9 @@ public final class Overload {
           i / 2,
           i % 2 == 1,
           curves.get(i).steps.stream()
-              .map(
-                  step ->
-                      new LinePlot.Point(
-                          100 * step.multiple,
-                          100 * step.multiple * step.useful / step.offered,
-                          ""))
+              .map(step ->
+                  new LinePlot.Point(
+                      100 * step.multiple, 100 * step.multiple * step.useful / step.offered, ""))
               .toList());
     }
     return plot.toSvg();

@@ -59,15 +59,14 @@ public abstract class StoredService implements Service, StateSize {
       return quota.execute(command, true, state -> {});
     }
     long before = StoreQuota.used(store);
-    return store.atomically(
-        () -> {
-          byte[] reply = execute(command, context, store);
-          String excess = quota.excess(StoreQuota.used(store) - before);
-          if (excess != null) {
-            throw new QuotaExceededException(excess);
-          }
-          return reply;
-        });
+    return store.atomically(() -> {
+      byte[] reply = execute(command, context, store);
+      String excess = quota.excess(StoreQuota.used(store) - before);
+      if (excess != null) {
+        throw new QuotaExceededException(excess);
+      }
+      return reply;
+    });
   }
 
   @Override

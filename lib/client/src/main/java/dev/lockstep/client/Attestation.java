@@ -113,11 +113,8 @@ final class Attestation implements DirectCalls.Goal<SignedNote> {
     List<Integer> awaited =
         view.members().stream()
             .map(View.Member::replica)
-            .filter(
-                id ->
-                    !signed.containsKey(id)
-                        && !refused.contains(id)
-                        && !silentSince.containsKey(id))
+            .filter(id ->
+                !signed.containsKey(id) && !refused.contains(id) && !silentSince.containsKey(id))
             .toList();
     if (!awaited.isEmpty() && !isTimeUp && now - agreedAt < patienceNanos) {
       return null;

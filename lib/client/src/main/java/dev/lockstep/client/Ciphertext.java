@@ -109,11 +109,9 @@ record Ciphertext(Bytes keyDigest, Bytes subject, List<Wrapped> wrapped, Bytes n
               in.bytes(base64.length(), "a value"));
       in.end();
       return Optional.of(read)
-          .filter(
-              each ->
-                  each.keyDigest.length() == KEY_BYTES
-                      && each.wrapped.stream()
-                          .allMatch(key -> key.sealingKey.length() == KEY_BYTES));
+          .filter(each ->
+              each.keyDigest.length() == KEY_BYTES
+                  && each.wrapped.stream().allMatch(key -> key.sealingKey.length() == KEY_BYTES));
     } catch (DecodeException | IllegalArgumentException malformed) {
       return Optional.empty();
     }

@@ -82,13 +82,12 @@ final class ExceptionVotes {
     Map<Integer, String> agreed = new HashMap<>();
     for (ExceptionNotice each : notices) {
       each.thrown()
-          .forEach(
-              (index, name) -> {
-                if (notices.stream().filter(other -> name.equals(other.thrown().get(index))).count()
-                    >= needed) {
-                  agreed.put(index, name);
-                }
-              });
+          .forEach((index, name) -> {
+            if (notices.stream().filter(other -> name.equals(other.thrown().get(index))).count()
+                >= needed) {
+              agreed.put(index, name);
+            }
+          });
     }
     return agreed;
   }

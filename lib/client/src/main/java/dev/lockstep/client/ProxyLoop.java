@@ -130,27 +130,24 @@ final class ProxyLoop implements ClientActions, LinkHandler, ContactClient.Host 
       DirectCalls calls) {
     direct = calls;
     links = replicaLinks;
-    loop.execute(
-        () -> {
-          client = core.apply(this);
-          contacts =
-              new ContactClient(
-                  client,
-                  this,
-                  ContactRule.STANDARD,
-                  retransmitMicros,
-                  ThreadLocalRandom.current().nextInt());
-          bundler = new Bundler(client, SHARED_HANDLE, this::open);
-          links.start();
-          // Behind the first endpoints, which it may replace.
-          executes(
-              () ->
-                  guarded(
-                      () -> {
-                        enter();
-                        group.recall(client);
-                      }));
-        });
+    loop.execute(() -> {
+      client = core.apply(this);
+      contacts =
+          new ContactClient(
+              client,
+              this,
+              ContactRule.STANDARD,
+              retransmitMicros,
+              ThreadLocalRandom.current().nextInt());
+      bundler = new Bundler(client, SHARED_HANDLE, this::open);
+      links.start();
+      // Behind the first endpoints, which it may replace.
+      executes(() ->
+          guarded(() -> {
+            enter();
+            group.recall(client);
+          }));
+    });
   }
 
   EventLoop loop() {
@@ -183,17 +180,15 @@ final class ProxyLoop implements ClientActions, LinkHandler, ContactClient.Host 
   }
 
   void closeSession(Lane lane) {
-    executes(
-        () ->
-            guarded(
-                () -> {
-                  if (!closing) {
-                    take();
-                    because("the session is closed", () -> bundler.close(lane));
-                    client.closeSession(lane.handle());
-                    refused.remove(lane.handle());
-                  }
-                }));
+    executes(() ->
+        guarded(() -> {
+          if (!closing) {
+            take();
+            because("the session is closed", () -> bundler.close(lane));
+            client.closeSession(lane.handle());
+            refused.remove(lane.handle());
+          }
+        }));
   }
 
   /** Whether the loop still takes tasks. */
@@ -248,13 +243,11 @@ final class ProxyLoop implements ClientActions, LinkHandler, ContactClient.Host 
   }
 
   private void withCore(Runnable event) {
-    executes(
-        () ->
-            guarded(
-                () -> {
-                  enter();
-                  event.run();
-                }));
+    executes(() ->
+        guarded(() -> {
+          enter();
+          event.run();
+        }));
   }
 
   private void endOfBundle() {
@@ -308,11 +301,10 @@ final class ProxyLoop implements ClientActions, LinkHandler, ContactClient.Host 
     }
     ContactFrame frame = ContactCodec.decode(bytes);
     if (frame != null) {
-      guarded(
-          () -> {
-            enter();
-            contacts.onFrame(replica, frame);
-          });
+      guarded(() -> {
+        enter();
+        contacts.onFrame(replica, frame);
+      });
       return;
     }
     Message message;
@@ -325,16 +317,15 @@ final class ProxyLoop implements ClientActions, LinkHandler, ContactClient.Host 
     if (DirectQuery.isAnswer(message)) {
       guarded(() -> direct.onAnswer(replica, (Message.Reply) message));
     } else if (message instanceof Message.ToClient toClient) {
-      guarded(
-          () -> {
-            enter();
-            exceptions.onMessage(replica, toClient);
-            fullDisks.onMessage(replica, toClient);
-            client.onReply(replica, toClient);
-            if (toClient instanceof Message.Views) {
-              callbacks.add(() -> group.answered(replica));
-            }
-          });
+      guarded(() -> {
+        enter();
+        exceptions.onMessage(replica, toClient);
+        fullDisks.onMessage(replica, toClient);
+        client.onReply(replica, toClient);
+        if (toClient instanceof Message.Views) {
+          callbacks.add(() -> group.answered(replica));
+        }
+      });
     } else {
       badMessages.increment();
     }
@@ -356,24 +347,22 @@ final class ProxyLoop implements ClientActions, LinkHandler, ContactClient.Host 
   public void onConnected(int replica) {
     LOG.debug("connected to replica {}", replica);
     connected.add(replica);
-    guarded(
-        () -> {
-          enter();
-          contacts.onConnected(replica);
-          client.onReconnect(replica);
-          direct.onConnected(replica);
-        });
+    guarded(() -> {
+      enter();
+      contacts.onConnected(replica);
+      client.onReconnect(replica);
+      direct.onConnected(replica);
+    });
   }
 
   @Override
   public void onDisconnected(int replica) {
     LOG.debug("lost the connection to replica {}", replica);
     connected.remove(replica);
-    guarded(
-        () -> {
-          enter();
-          contacts.onDisconnected(replica);
-        });
+    guarded(() -> {
+      enter();
+      contacts.onDisconnected(replica);
+    });
     if (group.view().managers().needed() > 0) {
       look(); // perhaps it was removed, and the others know who came in its place
     }
@@ -562,12 +551,11 @@ final class ProxyLoop implements ClientActions, LinkHandler, ContactClient.Host 
     for (Call call = submitted.poll(); call != null; call = submitted.poll()) {
       Call failed = call;
       onDone.accept(1);
-      Callbacks.run(
-          () ->
-              failed.fail(
-                  new InvocationException(
-                      InvocationException.Outcome.NOT_EXECUTED,
-                      CLOSED + "; the operation was not executed")));
+      Callbacks.run(() ->
+          failed.fail(
+              new InvocationException(
+                  InvocationException.Outcome.NOT_EXECUTED,
+                  CLOSED + "; the operation was not executed")));
     }
   }
 }

@@ -54,13 +54,12 @@ final class ProxyMetrics {
   @SuppressWarnings("FutureReturnValueIgnored") // the caller has the same future
   void observe(Call call) {
     long start = System.nanoTime();
-    call.future.whenComplete(
-        (result, failure) ->
-            timers
-                .computeIfAbsent(
-                    new Kind(call.read, failure == null ? "success" : Call.outcome(failure)),
-                    this::timer)
-                .record(System.nanoTime() - start, TimeUnit.NANOSECONDS));
+    call.future.whenComplete((result, failure) ->
+        timers
+            .computeIfAbsent(
+                new Kind(call.read, failure == null ? "success" : Call.outcome(failure)),
+                this::timer)
+            .record(System.nanoTime() - start, TimeUnit.NANOSECONDS));
   }
 
   private Timer timer(Kind kind) {

@@ -26,9 +26,8 @@ final class PushDelivery {
   void onPush(Message.Push push) {
     PushListener told = listener;
     if (told != null) {
-      callbacks.add(
-          () ->
-              told.onPush(push.instance(), push.position(), push.index(), push.payload().array()));
+      callbacks.add(() ->
+          told.onPush(push.instance(), push.position(), push.index(), push.payload().array()));
     }
   }
 

@@ -44,15 +44,14 @@ final class ReadWatches {
       int asked = turn.get();
       direct
           .start(WatchQuery.of(read), new Hint(asked), TIMEOUT_MICROS)
-          .whenComplete(
-              (answer, failure) -> {
-                forget(key);
-                if (failure == null) {
-                  change.complete(null);
-                } else {
-                  turn.compareAndSet(asked, asked + 1);
-                }
-              });
+          .whenComplete((answer, failure) -> {
+            forget(key);
+            if (failure == null) {
+              change.complete(null);
+            } else {
+              turn.compareAndSet(asked, asked + 1);
+            }
+          });
     }
     return change.copy();
   }

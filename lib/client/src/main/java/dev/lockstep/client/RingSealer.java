@@ -103,11 +103,10 @@ final class RingSealer implements Sealer {
       throw Sealer.refusal("the group has no organisation " + organisation);
     }
     return published(view, organisation)
-        .orElseThrow(
-            () ->
-                Sealer.refusal(
-                    organisation
-                        + " has no sealing key; it gets one with 'lockstep keyring new-key DIR'"));
+        .orElseThrow(() ->
+            Sealer.refusal(
+                organisation
+                    + " has no sealing key; it gets one with 'lockstep keyring new-key DIR'"));
   }
 
   private String author() {

@@ -55,19 +55,19 @@ record ClientFile(Path cluster, ClientSettings settings) {
   String write() {
     Timing timing = settings.timing();
     return """
-        # One client of a Lockstep cluster. Its key and certificate are beside this file; anybody
-        # with the key can act as this client. Paths are relative to this file.
+    # One client of a Lockstep cluster. Its key and certificate are beside this file; anybody
+    # with the key can act as this client. Paths are relative to this file.
 
-        %s
-        %s
+    %s
+    %s
 
-        timing:
-        %s
-        %s
-        %s
-        %s
-        %s
-        """
+    timing:
+    %s
+    %s
+    %s
+    %s
+    %s
+    """
         .formatted(
             line("cluster", quoted(cluster.toString()), ""),
             line(

@@ -289,12 +289,11 @@ public final class Clients {
     Endorsement claims = trust.claimsOrNull(client.certificate());
     return directory.view().access().stream()
         .flatMap(access -> access.organisations().stream())
-        .filter(
-            each ->
-                claims != null
-                    && each.authorities().stream()
-                        .map(Organisations::identity)
-                        .anyMatch(claims.authority()::equals))
+        .filter(each ->
+            claims != null
+                && each.authorities().stream()
+                    .map(Organisations::identity)
+                    .anyMatch(claims.authority()::equals))
         .findFirst();
   }
 

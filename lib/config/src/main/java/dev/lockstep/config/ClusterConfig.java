@@ -564,11 +564,10 @@ public record ClusterConfig(
 
     /** Gives an {@link #organisation} the sealing key of its owner, unless it has one. */
     public Builder sealingKeyOf(Owner owner) {
-      organisations.replaceAll(
-          each ->
-              each.name().equals(owner.name()) && each.sealingKey().length() == 0
-                  ? each.withSealingKey(owner.sealingKey())
-                  : each);
+      organisations.replaceAll(each ->
+          each.name().equals(owner.name()) && each.sealingKey().length() == 0
+              ? each.withSealingKey(owner.sealingKey())
+              : each);
       return this;
     }
 

@@ -424,14 +424,13 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
         Files.isDirectory(folder)
             ? Optional.of(ClientCertificate.load(folder).id())
             : RevokedClients.parse(client);
-    return id.orElseThrow(
-        () ->
-            new ConfigException(
-                "there is no folder "
-                    + folder
-                    + ", and '"
-                    + client
-                    + "' is not a client identity like c12ab-34cd"));
+    return id.orElseThrow(() ->
+        new ConfigException(
+            "there is no folder "
+                + folder
+                + ", and '"
+                + client
+                + "' is not a client identity like c12ab-34cd"));
   }
 
   void writeClient(Path folder, ClientCredentials credentials) throws IOException {

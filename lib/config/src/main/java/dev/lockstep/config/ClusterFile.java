@@ -105,26 +105,25 @@ final class ClusterFile {
     Access access = top.has("access") ? AccessSection.read(top.section("access")) : null;
     top.end();
     View.Managers agreed = managers;
-    return top.checked(
-        () ->
-            new ClusterConfig(
-                name,
-                id,
-                mode,
-                faults,
-                window,
-                limits,
-                period,
-                tls,
-                authorities,
-                members,
-                restored,
-                agreed,
-                joined,
-                legacy,
-                parameters,
-                founding,
-                access));
+    return top.checked(() ->
+        new ClusterConfig(
+            name,
+            id,
+            mode,
+            faults,
+            window,
+            limits,
+            period,
+            tls,
+            authorities,
+            members,
+            restored,
+            agreed,
+            joined,
+            legacy,
+            parameters,
+            founding,
+            access));
   }
 
   private static View.Managers managers(Section section) throws IOException {
@@ -243,35 +242,36 @@ final class ClusterFile {
   static String write(ClusterConfig cluster) {
     Limits limits = cluster.limits();
     return """
-        # A Lockstep cluster. Public; every replica and every client must have this same file.
+    # A Lockstep cluster. Public; every replica and every client must have this same file.
 
-        %s
-        %s
-        %s
-        %s
-        %s
-        %s
-        %s
+    %s
+    %s
+    %s
+    %s
+    %s
+    %s
+    %s
 
-        clients:
-        %s
-        replicas:
-        %s
-        limits:
-        %s
-        %s
-        %s
-        %s
-        %s
-        %s
-        %s
-        %s
-        %s
-        %s
-        %s
-        checkpoints:
-        %s
-        %s"""
+    clients:
+    %s
+    replicas:
+    %s
+    limits:
+    %s
+    %s
+    %s
+    %s
+    %s
+    %s
+    %s
+    %s
+    %s
+    %s
+    %s
+    checkpoints:
+    %s
+    %s\
+    """
         .formatted(
             version(cluster) + line("name", quoted(cluster.name()), ""),
             line("id", quoted(cluster.id()), "random; never change it"),

@@ -199,16 +199,15 @@ final class ClusterRules {
         "there are " + weights.size() + " weights for " + members.size() + " replicas");
     members.sort(Comparator.comparingInt(ClusterConfig.Member::id));
     Iterator<Integer> next = weights.iterator();
-    members.replaceAll(
-        m ->
-            new ClusterConfig.Member(
-                m.id(),
-                m.host(),
-                m.peerPort(),
-                m.clientPort(),
-                next.next(),
-                m.tlsPin(),
-                m.signingKey()));
+    members.replaceAll(m ->
+        new ClusterConfig.Member(
+            m.id(),
+            m.host(),
+            m.peerPort(),
+            m.clientPort(),
+            next.next(),
+            m.tlsPin(),
+            m.signingKey()));
   }
 
   /** The access policy is null in a group that an earlier release has founded. */

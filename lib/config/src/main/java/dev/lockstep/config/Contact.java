@@ -70,10 +70,9 @@ public final class Contact {
     ClusterConfig.Member configured =
         cluster.everybody().filter(each -> each.id() == member.replica()).findFirst().orElse(null);
     return of(member, configured)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "the address of replica " + member.replica() + " is unknown"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "the address of replica " + member.replica() + " is unknown"));
   }
 
   /**

@@ -45,17 +45,16 @@ public final class Contacts {
     verifier.addAuthoritiesOf(view);
     view.everybody()
         .flatMap(each -> Contact.of(each, known.get(each.replica())).stream())
-        .forEach(
-            member -> {
-              ClusterConfig.Member before = known.put(member.id(), member);
-              if (before != null && !before.signingKey().equals(member.signingKey())) {
-                // The file names a replica that never joined, and its id went to another one.
-                trust.remove(before.tlsPin());
-                verifier.remove(member.id());
-              }
-              trust.add(member.id(), member.tlsPin());
-              verifier.add(member.id(), member.signingKey());
-            });
+        .forEach(member -> {
+          ClusterConfig.Member before = known.put(member.id(), member);
+          if (before != null && !before.signingKey().equals(member.signingKey())) {
+            // The file names a replica that never joined, and its id went to another one.
+            trust.remove(before.tlsPin());
+            verifier.remove(member.id());
+          }
+          trust.add(member.id(), member.tlsPin());
+          verifier.add(member.id(), member.signingKey());
+        });
   }
 
   /** Those of these replicas that are known. */

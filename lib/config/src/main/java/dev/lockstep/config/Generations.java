@@ -131,11 +131,10 @@ public final class Generations {
     boolean isTooNew =
         group.restored().stream()
             .skip(restoresBeforeRequests(group, instance))
-            .anyMatch(
-                each ->
-                    each.view() != null
-                        && each.view().id() == ordering.id()
-                        && each.after() < instance);
+            .anyMatch(each ->
+                each.view() != null
+                    && each.view().id() == ordering.id()
+                    && each.after() < instance);
     return isTooNew && before != null ? before : ordering;
   }
 
@@ -165,10 +164,9 @@ public final class Generations {
    */
   public static List<Long> restoresUnderSecondRules(Domains group, View first) {
     return IntStream.range(0, group.restored().size())
-        .filter(
-            each ->
-                GroupRule.KNOWN_RESTORES.holdsIn(
-                    Objects.requireNonNullElse(group.restored().get(each).view(), first)))
+        .filter(each ->
+            GroupRule.KNOWN_RESTORES.holdsIn(
+                Objects.requireNonNullElse(group.restored().get(each).view(), first)))
         .mapToObj(each -> lastInstanceBefore(group, each))
         .toList();
   }

@@ -78,15 +78,14 @@ public final class Grants implements Permissions {
         .filter(rule -> !organisation.isEmpty() || rule.needsNoOrganisation())
         .flatMap(rule -> rangesOf(rule, right, organisation).stream())
         .sorted(Comparator.comparing(Need::from, Arrays::compareUnsigned))
-        .forEach(
-            next -> {
-              Need last = union.isEmpty() ? null : union.lastEntry().getValue();
-              if (last == null || !reaches(last, next.from())) {
-                union.put(next.from(), next);
-              } else if (!reaches(last, next.to())) {
-                union.put(last.from(), Need.range(right, last.from(), next.to()));
-              }
-            });
+        .forEach(next -> {
+          Need last = union.isEmpty() ? null : union.lastEntry().getValue();
+          if (last == null || !reaches(last, next.from())) {
+            union.put(next.from(), next);
+          } else if (!reaches(last, next.to())) {
+            union.put(last.from(), Need.range(right, last.from(), next.to()));
+          }
+        });
     return union;
   }
 

@@ -18,10 +18,8 @@ final class Placement {
         hosts.size() == replicas,
         "there are " + hosts.size() + " hosts for " + replicas + " replicas");
     return IntStream.range(0, replicas)
-        .mapToObj(
-            i ->
-                basePort
-                    + PORTS_PER_REPLICA * Collections.frequency(hosts.subList(0, i), hosts.get(i)))
+        .mapToObj(i ->
+            basePort + PORTS_PER_REPLICA * Collections.frequency(hosts.subList(0, i), hosts.get(i)))
         .toList();
   }
 }

@@ -79,7 +79,8 @@ final class ProposalFile {
         # A proposed change of a Lockstep group.
         # 'lockstep view approve DIR' shows and signs it.
         group: "%s"
-        %s%s"""
+        %s%s\
+        """
             .formatted(
                 NoteKey.prefix(cluster.domains().now()),
                 lines,

@@ -56,20 +56,19 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
     top.end();
     return new ReplicaFile(
         cluster,
-        top.checked(
-            () ->
-                new ReplicaSettings(
-                    id,
-                    Optional.of(data),
-                    bind,
-                    adminHost,
-                    adminPort,
-                    durability,
-                    timing,
-                    budgets,
-                    RevokedClients.NONE,
-                    cache,
-                    stuckAfter)));
+        top.checked(() ->
+            new ReplicaSettings(
+                id,
+                Optional.of(data),
+                bind,
+                adminHost,
+                adminPort,
+                durability,
+                timing,
+                budgets,
+                RevokedClients.NONE,
+                cache,
+                stuckAfter)));
   }
 
   private static Duration stuckAfter(Section service) throws IOException {
@@ -161,36 +160,36 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
     Timing timing = settings.timing();
     Budgets budgets = settings.budgets();
     return """
-        # One replica of a Lockstep cluster. Its private keys are beside
-        # this file; keep them secret. Paths are relative to this file.
+    # One replica of a Lockstep cluster. Its private keys are beside
+    # this file; keep them secret. Paths are relative to this file.
 
-        %s
-        %s
-        %s
-        %s
+    %s
+    %s
+    %s
+    %s
 
-        admin:  # health, status and metrics, for everybody who can reach it
-        %s
-        %s
+    admin:  # health, status and metrics, for everybody who can reach it
+    %s
+    %s
 
-        # durable: synced before each vote; nothing is lost even if all machines lose power.
-        # memory:  written but not synced; a killed process forgets nothing, a machine may.
-        # async:   like memory, and synced in the background.
-        %s
+    # durable: synced before each vote; nothing is lost even if all machines lose power.
+    # memory:  written but not synced; a killed process forgets nothing, a machine may.
+    # async:   like memory, and synced in the background.
+    %s
 
-        timing:
-        %s
-        %s
-        %s
-        %s
-        %s
+    timing:
+    %s
+    %s
+    %s
+    %s
+    %s
 
-        budgets:  # what one peer can make this replica hold
-        %s
-        %s
-        %s
-        %s
-        """
+    budgets:  # what one peer can make this replica hold
+    %s
+    %s
+    %s
+    %s
+    """
         .formatted(
             line("cluster", quoted(cluster.toString()), ""),
             line("id", settings.id(), "which of the cluster's replicas"),

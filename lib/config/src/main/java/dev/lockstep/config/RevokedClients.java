@@ -94,15 +94,14 @@ public final class RevokedClients {
           int owner = line.lastIndexOf(OWNER);
           read.put(
               parse(text)
-                  .orElseThrow(
-                      () ->
-                          new ConfigException(
-                              file
-                                  + ", line "
-                                  + at
-                                  + ": '"
-                                  + text
-                                  + "' is not a client identity like c12ab-34cd")),
+                  .orElseThrow(() ->
+                      new ConfigException(
+                          file
+                              + ", line "
+                              + at
+                              + ": '"
+                              + text
+                              + "' is not a client identity like c12ab-34cd")),
               owner < 0 ? "" : line.substring(owner + OWNER.length()));
         }
       }

@@ -76,14 +76,13 @@ final class ServiceParameters {
     StringBuilder out = new StringBuilder();
     Yaml.quoted(text)
         .codePoints()
-        .forEach(
-            each -> {
-              if ((each >= ' ' && each <= '~') || Character.isLetterOrDigit(each)) {
-                out.appendCodePoint(each);
-              } else {
-                out.append((each > 0xffff ? "\\U%08x" : "\\u%04x").formatted(each));
-              }
-            });
+        .forEach(each -> {
+          if ((each >= ' ' && each <= '~') || Character.isLetterOrDigit(each)) {
+            out.appendCodePoint(each);
+          } else {
+            out.append((each > 0xffff ? "\\U%08x" : "\\u%04x").formatted(each));
+          }
+        });
     return out.toString();
   }
 

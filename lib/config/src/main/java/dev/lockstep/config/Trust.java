@@ -79,11 +79,10 @@ public final class Trust {
             proven
                 .everybody()
                 .flatMap(each -> Contact.of(each, (ClusterConfig.Member) null).stream())
-                .forEach(
-                    member -> {
-                      known.putIfAbsent(member.id(), member.signingKey());
-                      verifier.add(member.id(), member.signingKey());
-                    });
+                .forEach(member -> {
+                  known.putIfAbsent(member.id(), member.signingKey());
+                  verifier.add(member.id(), member.signingKey());
+                });
     chain = new ProvenViews(first, domains, verifier, addKeys).extend(candidates).chain();
     int position = Math.min(wantedView, chain.size());
     view = position == 0 ? first : chain.get(position - 1).view();
@@ -176,12 +175,11 @@ public final class Trust {
   public OptionalLong cutOf(SignedNote note) {
     List<Domains.Restored> restored = domains.restored();
     return IntStream.range(0, restored.size())
-        .filter(
-            count ->
-                note.text()
-                    .startsWith(
-                        NoteKey.prefix(
-                            new Domains(domains.founding(), restored.subList(0, count)).now())))
+        .filter(count ->
+            note.text()
+                .startsWith(
+                    NoteKey.prefix(
+                        new Domains(domains.founding(), restored.subList(0, count)).now())))
         .mapToLong(count -> restored.get(count).after())
         .findFirst();
   }
@@ -192,20 +190,18 @@ public final class Trust {
    */
   public OptionalInt signingView(SignedNote note) {
     Set<Integer> signers = new HashSet<>();
-    known.forEach(
-        (id, signingKey) -> {
-          NoteKey key = NoteKey.ofReplica(domains.now(), id, signingKey);
-          if (note.signatures().stream()
-              .filter(key::isNamedBy)
-              .anyMatch(line -> key.verifies(note.text(), line))) {
-            signers.add(id);
-          }
-        });
+    known.forEach((id, signingKey) -> {
+      NoteKey key = NoteKey.ofReplica(domains.now(), id, signingKey);
+      if (note.signatures().stream()
+          .filter(key::isNamedBy)
+          .anyMatch(line -> key.verifies(note.text(), line))) {
+        signers.add(id);
+      }
+    });
     return Stream.concat(Stream.of(first), chain.stream().map(CertifiedView::view))
-        .filter(
-            each ->
-                signers.stream().filter(each::contains).count()
-                    >= new QuorumSystem(each, QuorumRule.STANDARD).oneCorrect())
+        .filter(each ->
+            signers.stream().filter(each::contains).count()
+                >= new QuorumSystem(each, QuorumRule.STANDARD).oneCorrect())
         .mapToInt(View::id)
         .max();
   }

@@ -176,10 +176,8 @@ public record ViewProposal(
     valid(change.managers(), heirs, List.of()).forEach(each -> signers.add(after.get(each.by())));
     if (!Owner.keysOf(base).isEmpty() && after.size() == change.members().size()) {
       IntStream.range(0, after.size())
-          .filter(
-              at ->
-                  !base.contains(change.members().get(at).replica())
-                      && !before.contains(after.get(at)))
+          .filter(at ->
+              !base.contains(change.members().get(at).replica()) && !before.contains(after.get(at)))
           .forEach(at -> signers.add(after.get(at)));
     }
     signers.retainAll(after);

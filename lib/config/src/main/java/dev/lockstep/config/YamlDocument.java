@@ -125,10 +125,9 @@ public final class YamlDocument {
   private static String wrapHint(List<String> lines) {
     boolean wrapped =
         IntStream.range(1, lines.size())
-            .anyMatch(
-                at ->
-                    lines.get(at - 1).length() >= SHORTEST_WRAP
-                        && !lines.get(at).matches("|[#-].*|\\s*[\\w\"][\\w\".-]*:( .*)?|\\s\\s.*"));
+            .anyMatch(at ->
+                lines.get(at - 1).length() >= SHORTEST_WRAP
+                    && !lines.get(at).matches("|[#-].*|\\s*[\\w\"][\\w\".-]*:( .*)?|\\s\\s.*"));
     return wrapped
         ? "; its long lines seem wrapped, as by a mail program, so get it as an attachment"
         : "";

@@ -266,11 +266,10 @@ class ClusterConfigTest {
         "but a message between replicas has room for 66060288", b -> b.limits(limits(9, 64 << 20)));
     assertThatThrownBy(() -> ClusterConfig.builder("no name").local(KEYS).build())
         .hasMessageContaining("name is 'no name' but must be");
-    assertThatThrownBy(
-            () ->
-                ClusterConfig.builder("x")
-                    .local(new ClusterKeys(List.of(), KEYS.authority(), KEYS.manager()))
-                    .build())
+    assertThatThrownBy(() ->
+            ClusterConfig.builder("x")
+                .local(new ClusterKeys(List.of(), KEYS.authority(), KEYS.manager()))
+                .build())
         .isInstanceOf(IllegalArgumentException.class);
   }
 

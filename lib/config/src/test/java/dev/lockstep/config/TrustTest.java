@@ -69,11 +69,9 @@ class TrustTest {
     return new SignedNote(
         text,
         IntStream.of(signers)
-            .mapToObj(
-                id ->
-                    NoteKey.ofReplica(generation, id, credentials(id).signingPublicKey())
-                        .line(
-                            new ReplicaSigner(credentials(id)).sign(text.getBytes(UTF_8)).array()))
+            .mapToObj(id ->
+                NoteKey.ofReplica(generation, id, credentials(id).signingPublicKey())
+                    .line(new ReplicaSigner(credentials(id)).sign(text.getBytes(UTF_8)).array()))
             .toList());
   }
 

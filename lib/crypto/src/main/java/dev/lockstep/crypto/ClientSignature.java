@@ -36,10 +36,9 @@ record ClientSignature(ClientKey key, Bytes endorsement, Bytes signature) {
       return Optional.empty();
     }
     return ClientKey.decode(array, 1)
-        .map(
-            key ->
-                new ClientSignature(
-                    key, endorsed ? part(array, 1) : Bytes.EMPTY, part(array, endorsed ? 2 : 1)));
+        .map(key ->
+            new ClientSignature(
+                key, endorsed ? part(array, 1) : Bytes.EMPTY, part(array, endorsed ? 2 : 1)));
   }
 
   /** Bytes of one, without a path. */

@@ -53,10 +53,8 @@ public final class ClusterTrust {
     tlsPins.forEach(this::add);
     configured =
         authorities.stream()
-            .map(
-                each ->
-                    new Issuer(
-                        identity(each), each.getPublicKey(), each.getNotAfter().toInstant(), ""))
+            .map(each ->
+                new Issuer(identity(each), each.getPublicKey(), each.getNotAfter().toInstant(), ""))
             .toList();
     this.authorities = configured;
   }

@@ -61,10 +61,9 @@ class ClusterVerifierTest {
       for (int i = 0; i < 400; i++) {
         byte[] statement = {(byte) i, (byte) (i >> 8)};
         checks.add(
-            threads.submit(
-                () ->
-                    verifier.replica(1, statement, signer.sign(statement))
-                        && verifier.client(alice.id(), statement, client.sign(statement))));
+            threads.submit(() ->
+                verifier.replica(1, statement, signer.sign(statement))
+                    && verifier.client(alice.id(), statement, client.sign(statement))));
       }
       for (Future<Boolean> check : checks) {
         assertThat(check.get()).isTrue();

@@ -284,10 +284,9 @@ class SignatureProviderTest {
     byte[] neutral = new byte[32];
     neutral[0] = 1;
     Stream.of(new byte[31], new byte[33], neutral, new byte[32], negated(multiple(BigInteger.ONE)))
-        .forEach(
-            bytes ->
-                assertThatThrownBy(() -> new SigningPublicKey(new Bytes(bytes)))
-                    .isInstanceOf(IllegalArgumentException.class));
+        .forEach(bytes ->
+            assertThatThrownBy(() -> new SigningPublicKey(new Bytes(bytes)))
+                .isInstanceOf(IllegalArgumentException.class));
     assertThat(SigningPublicKey.parse(signingKey.toString())).isEqualTo(signingKey);
     assertThat(signingKey.toPublicKey()).isEqualTo(signing.getPublic());
   }
@@ -300,16 +299,15 @@ class SignatureProviderTest {
               sign(provider.ed25519Signer(signing.getPrivate())),
               provider.p256Check(client.getPublic()),
               sign(provider.p256Signer(client.getPrivate())))
-          .forEach(
-              (check, good) -> {
-                for (int bit = 0; bit < 512; bit += 73) {
-                  assertThat(check.verify(STATEMENT, good)).isTrue();
-                  assertThat(check.verify(STATEMENT, good)).isTrue();
-                  assertThat(check.verify(new byte[0], good)).isFalse();
-                  assertThat(check.verify(STATEMENT, good)).isTrue();
-                  assertThat(check.verify(STATEMENT, flipped(good, bit))).isFalse();
-                }
-              });
+          .forEach((check, good) -> {
+            for (int bit = 0; bit < 512; bit += 73) {
+              assertThat(check.verify(STATEMENT, good)).isTrue();
+              assertThat(check.verify(STATEMENT, good)).isTrue();
+              assertThat(check.verify(new byte[0], good)).isFalse();
+              assertThat(check.verify(STATEMENT, good)).isTrue();
+              assertThat(check.verify(STATEMENT, flipped(good, bit))).isFalse();
+            }
+          });
     }
   }
 }

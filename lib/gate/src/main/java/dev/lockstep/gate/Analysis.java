@@ -127,14 +127,13 @@ final class Analysis {
   void control(Step step, BitSet instructions, Set<Source> sources) {
     Map<Integer, Set<Source>> control = step.activation().control;
     instructions.stream()
-        .forEach(
-            index -> {
-              Set<Source> before = control.getOrDefault(index, Set.of());
-              if (!before.containsAll(sources)) {
-                control.put(index, Flow.union(before, sources));
-                stale.add(step.activation());
-              }
-            });
+        .forEach(index -> {
+          Set<Source> before = control.getOrDefault(index, Set.of());
+          if (!before.containsAll(sources)) {
+            control.put(index, Flow.union(before, sources));
+            stale.add(step.activation());
+          }
+        });
   }
 
   /** These hazards decide whether the step throws. */

@@ -260,10 +260,9 @@ final class MethodFlow extends Interpreter<Flow> {
   /** An error marks a place that its author holds to be unreachable. */
   private void onThrow(Step step, Flow thrown) {
     if (thrown.things().stream()
-        .anyMatch(
-            each ->
-                !analysis.classes.isSubtype(each.type, "java/lang/Error")
-                    && !each.type.equals("java/lang/MatchException"))) {
+        .anyMatch(each ->
+            !analysis.classes.isSubtype(each.type, "java/lang/Error")
+                && !each.type.equals("java/lang/MatchException"))) {
       analysis.raise(step, step.control());
     }
   }

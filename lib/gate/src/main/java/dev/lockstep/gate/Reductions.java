@@ -49,11 +49,10 @@ final class Reductions {
     boolean hasStart = arguments.size() > 1;
     Flow function = arguments.get(hasStart && !call.isStatic() ? 1 : arguments.size() - 1);
     return function.things().stream()
-        .allMatch(
-            each ->
-                each.lambda == null
-                    ? each.maker.matches("maxBy|minBy")
-                    : ignoresOrder(classes, (Handle) each.lambda.bsmArgs[1], hasStart));
+        .allMatch(each ->
+            each.lambda == null
+                ? each.maker.matches("maxBy|minBy")
+                : ignoresOrder(classes, (Handle) each.lambda.bsmArgs[1], hasStart));
   }
 
   private static boolean ignoresOrder(Classes classes, Handle target, boolean hasStart) {

@@ -138,10 +138,9 @@ final class Turns {
         place,
         step.turns().stream()
             .filter(turn -> !owner.sources().contains(turn.order()))
-            .filter(
-                turn ->
-                    owner.things().stream()
-                        .anyMatch(each -> each.cell(cell).changedIn.contains(turn))));
+            .filter(turn ->
+                owner.things().stream()
+                    .anyMatch(each -> each.cell(cell).changedIn.contains(turn))));
   }
 
   /** The same for a place that each turn changes. */
@@ -155,8 +154,7 @@ final class Turns {
 
   /** An index without the hazards of counting the turns. */
   static Flow asCursor(Step step, Flow index) {
-    return index.keeping(
-        source ->
-            step.turns().stream().noneMatch(each -> each.carried(source.what()).equals(source)));
+    return index.keeping(source ->
+        step.turns().stream().noneMatch(each -> each.carried(source.what()).equals(source)));
   }
 }

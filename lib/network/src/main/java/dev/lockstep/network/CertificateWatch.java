@@ -81,19 +81,16 @@ public final class CertificateWatch {
     // A cluster that is open to everybody does not look at the dates.
     connections
         .get()
-        .filter(
-            each ->
-                each.end().isBefore(now)
-                    && !trust.isClient(new X509Certificate[] {each.certificate}))
-        .forEach(
-            each -> {
-              LOG.warn(
-                  "{}: client {} is disconnected, because its certificate expired at {}",
-                  owner,
-                  each.client,
-                  each.end());
-              each.close.run();
-            });
+        .filter(each ->
+            each.end().isBefore(now) && !trust.isClient(new X509Certificate[] {each.certificate}))
+        .forEach(each -> {
+          LOG.warn(
+              "{}: client {} is disconnected, because its certificate expired at {}",
+              owner,
+              each.client,
+              each.end());
+          each.close.run();
+        });
     if (now.isAfter(warnedAt.plus(Duration.ofHours(1)))) {
       for (String warning : warnings()) {
         warnedAt = now;
@@ -109,17 +106,13 @@ public final class CertificateWatch {
         .get()
         .filter(each -> each.end().isBefore(soon))
         .sorted(Comparator.comparing(Shown::end))
-        .map(
-            each ->
-                "the certificate of client %s (%s) expires at %s; %s"
-                    .formatted(
-                        each.client,
-                        each.certificate
-                            .getSubjectX500Principal()
-                            .getName()
-                            .replaceAll("\\p{Cc}", "?"),
-                        each.end(),
-                        remedy(each.certificate, each.end)))
+        .map(each ->
+            "the certificate of client %s (%s) expires at %s; %s"
+                .formatted(
+                    each.client,
+                    each.certificate.getSubjectX500Principal().getName().replaceAll("\\p{Cc}", "?"),
+                    each.end(),
+                    remedy(each.certificate, each.end)))
         .distinct()
         .limit(MAX_NAMED)
         .toList();

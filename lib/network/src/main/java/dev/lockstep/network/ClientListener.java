@@ -136,13 +136,12 @@ public final class ClientListener implements AutoCloseable {
             () ->
                 connected().stream()
                     .filter(each -> each.certificateOrNull != null)
-                    .map(
-                        each ->
-                            new CertificateWatch.Shown(
-                                each.client,
-                                each.certificateOrNull,
-                                each.certificateEnd(),
-                                each::end)));
+                    .map(each ->
+                        new CertificateWatch.Shown(
+                            each.client,
+                            each.certificateOrNull,
+                            each.certificateEnd(),
+                            each::end)));
     Tls tls = null;
     if (config.tls == null) {
       LOG.warn(
@@ -309,14 +308,13 @@ public final class ClientListener implements AutoCloseable {
     void end() {
       EventLoop loop = loop();
       if (!loop.isShuttingDown()) {
-        loop.execute(
-            () -> {
-              if (loop() == loop && place != Place.MOVING) {
-                close();
-              } else {
-                end();
-              }
-            });
+        loop.execute(() -> {
+          if (loop() == loop && place != Place.MOVING) {
+            close();
+          } else {
+            end();
+          }
+        });
       }
     }
 

@@ -257,15 +257,14 @@ final class Dialer {
               }
             })
         .connect(new InetSocketAddress(FreshNames.named(endpoint.host(), address), endpoint.port()))
-        .addListener(
-            future -> {
-              if (!future.isSuccess()) {
-                if (!(future.cause() instanceof ConnectTimeoutException)) {
-                  backoff.onNobodyThere();
-                }
-                unreachable("cannot be reached: " + future.cause().getMessage());
-              }
-            });
+        .addListener(future -> {
+          if (!future.isSuccess()) {
+            if (!(future.cause() instanceof ConnectTimeoutException)) {
+              backoff.onNobodyThere();
+            }
+            unreachable("cannot be reached: " + future.cause().getMessage());
+          }
+        });
   }
 
   /** From TCP being connected to the end of the connection. */

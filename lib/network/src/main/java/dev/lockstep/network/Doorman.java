@@ -158,17 +158,16 @@ final class Doorman {
                 })
             .bind(host, port);
     server = binding.channel();
-    binding.addListener(
-        future -> {
-          if (future.isSuccess()) {
-            bound.complete((InetSocketAddress) server.localAddress());
-          } else {
-            bound.completeExceptionally(
-                new IOException(
-                    "cannot listen on " + host + ":" + port + ": " + future.cause().getMessage(),
-                    future.cause()));
-          }
-        });
+    binding.addListener(future -> {
+      if (future.isSuccess()) {
+        bound.complete((InetSocketAddress) server.localAddress());
+      } else {
+        bound.completeExceptionally(
+            new IOException(
+                "cannot listen on " + host + ":" + port + ": " + future.cause().getMessage(),
+                future.cause()));
+      }
+    });
     return bound;
   }
 
@@ -365,15 +364,14 @@ final class Doorman {
       connection.pause();
       connection
           .greet(judge.hello(), version)
-          .addListener(
-              future -> {
-                if (future.isSuccess() && !connection.isClosed()) {
-                  accepted = null;
-                  judge.accepted(connection, hello);
-                } else {
-                  connection.close();
-                }
-              });
+          .addListener(future -> {
+            if (future.isSuccess() && !connection.isClosed()) {
+              accepted = null;
+              judge.accepted(connection, hello);
+            } else {
+              connection.close();
+            }
+          });
     }
 
     @Override

@@ -112,11 +112,10 @@ public final class ExchangeListener implements AutoCloseable {
   public void close() {
     if (!loop.isShuttingDown()) {
       // A loop that is shut down during a task ends without closing its channels.
-      loop.execute(
-          () -> {
-            server.close();
-            List.copyOf(exchanges).forEach(exchange -> exchange.channel.close());
-          });
+      loop.execute(() -> {
+        server.close();
+        List.copyOf(exchanges).forEach(exchange -> exchange.channel.close());
+      });
     }
     loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
   }
@@ -150,15 +149,14 @@ public final class ExchangeListener implements AutoCloseable {
     /** Sends the answer and closes the connection. Any thread may call it. */
     public void answer(Object response) {
       try {
-        loop.execute(
-            () -> {
-              if (held) {
-                held = false;
-                deadline = closeLater();
-                forgetIfOver();
-              }
-              channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
-            });
+        loop.execute(() -> {
+          if (held) {
+            held = false;
+            deadline = closeLater();
+            forgetIfOver();
+          }
+          channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+        });
       } catch (RejectedExecutionException closed) {
         ReferenceCountUtil.release(response);
       }

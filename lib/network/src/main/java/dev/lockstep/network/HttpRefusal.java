@@ -86,17 +86,15 @@ public record HttpRefusal(int status, String code, String detail) {
         .filter(isBroken)
         .findFirst()
         .or(() -> UNLESS_READ.stream().filter(rule -> !isRead && isBroken.test(rule)).findFirst())
-        .map(
-            rule ->
-                new HttpRefusal(
-                    rule.status,
-                    rule.code,
-                    "This route cannot take that " + rule.header + " header: " + rule.why + "."))
-        .or(
-            () ->
-                headers.apply("Content-Type").stream()
-                    .filter(type -> isText && OTHER_CHARSET.matcher(type).find())
-                    .findFirst()
-                    .map(type -> new HttpRefusal(415, WRONG_TYPE, "Send the body in UTF-8.")));
+        .map(rule ->
+            new HttpRefusal(
+                rule.status,
+                rule.code,
+                "This route cannot take that " + rule.header + " header: " + rule.why + "."))
+        .or(() ->
+            headers.apply("Content-Type").stream()
+                .filter(type -> isText && OTHER_CHARSET.matcher(type).find())
+                .findFirst()
+                .map(type -> new HttpRefusal(415, WRONG_TYPE, "Send the body in UTF-8.")));
   }
 }

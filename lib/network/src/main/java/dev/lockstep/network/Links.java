@@ -50,18 +50,16 @@ final class Links {
       }
     }
     links = Map.copyOf(next);
-    before.forEach(
-        (id, link) -> {
-          if (next.get(id) != link) {
-            link.close();
-          }
-        });
-    next.forEach(
-        (id, link) -> {
-          if (before.get(id) != link) {
-            link.start();
-          }
-        });
+    before.forEach((id, link) -> {
+      if (next.get(id) != link) {
+        link.close();
+      }
+    });
+    next.forEach((id, link) -> {
+      if (before.get(id) != link) {
+        link.start();
+      }
+    });
   }
 
   /** Whether there is a link to this replica. Any thread. */
@@ -72,17 +70,13 @@ final class Links {
   /** See {@link ReplicaLinks#refusals}. */
   List<String> refusals() {
     Map<String, SortedSet<Integer>> refusers = new TreeMap<>();
-    links.forEach(
-        (id, link) ->
-            link.refusal()
-                .ifPresent(why -> refusers.computeIfAbsent(why, any -> new TreeSet<>()).add(id)));
+    links.forEach((id, link) ->
+        link.refusal()
+            .ifPresent(why -> refusers.computeIfAbsent(why, any -> new TreeSet<>()).add(id)));
     List<String> clauses = new ArrayList<>();
-    refusers.forEach(
-        (why, ids) ->
-            clauses.add(
-                (ids.size() == 1 ? "replica " + ids.first() : "each of replicas " + ids)
-                    + " "
-                    + why));
+    refusers.forEach((why, ids) ->
+        clauses.add(
+            (ids.size() == 1 ? "replica " + ids.first() : "each of replicas " + ids) + " " + why));
     return clauses;
   }
 

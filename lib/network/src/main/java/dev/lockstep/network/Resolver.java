@@ -57,13 +57,11 @@ final class Resolver {
       resolve(host, found);
       return;
     }
-    threads.execute(
-        () -> {
-          InetAddress[] fresh =
-              addressesOf(FreshNames.spelling(host, System.nanoTime() / 1_000_000));
-          fresh = fresh.length > 0 ? fresh : addressesOf(host, FreshNames::inHostsFile);
-          found.accept(fresh.length > 0 ? fresh : addressesOf(host));
-        });
+    threads.execute(() -> {
+      InetAddress[] fresh = addressesOf(FreshNames.spelling(host, System.nanoTime() / 1_000_000));
+      fresh = fresh.length > 0 ? fresh : addressesOf(host, FreshNames::inHostsFile);
+      found.accept(fresh.length > 0 ? fresh : addressesOf(host));
+    });
   }
 
   /** Thousands of clients in one process must not start a thread each whenever they dial. */

@@ -94,17 +94,15 @@ public final class Transports {
   static void move(Channel channel, EventLoop loop, Runnable arrived, Runnable failed) {
     channel
         .deregister()
-        .addListener(
-            left ->
-                loop.register(channel)
-                    .addListener(
-                        joined -> {
-                          if (joined.isSuccess()) {
-                            arrived.run();
-                          } else {
-                            channel.close();
-                            failed.run();
-                          }
-                        }));
+        .addListener(left ->
+            loop.register(channel)
+                .addListener(joined -> {
+                  if (joined.isSuccess()) {
+                    arrived.run();
+                  } else {
+                    channel.close();
+                    failed.run();
+                  }
+                }));
   }
 }

@@ -24,11 +24,10 @@ final class WatchedLoops {
   static EventLoopGroup create(int count, ThreadFactory threads, Consumer<Throwable> onFailure) {
     ThreadFactory watched =
         loop ->
-            threads.newThread(
-                () -> {
-                  WATCHER.set(onFailure);
-                  loop.run();
-                });
+            threads.newThread(() -> {
+              WATCHER.set(onFailure);
+              loop.run();
+            });
     return LoopGroups.create(count, watched, () -> new Tasks(onFailure));
   }
 

@@ -22,13 +22,12 @@ class ExchangeListenerTest {
             loop, new InetSocketAddress(loopback, 0), 1, Duration.ofSeconds(1), exchange -> {});
     int port = listener.address().getPort();
     Semaphore running = new Semaphore(0);
-    loop.execute(
-        () -> {
-          running.release();
-          while (!loop.isShuttingDown()) {
-            Thread.onSpinWait();
-          }
-        });
+    loop.execute(() -> {
+      running.release();
+      while (!loop.isShuttingDown()) {
+        Thread.onSpinWait();
+      }
+    });
     running.acquire();
     listener.close();
     try (ServerSocket next = new ServerSocket(port, 1, loopback)) {

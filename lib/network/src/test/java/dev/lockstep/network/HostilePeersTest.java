@@ -178,11 +178,10 @@ class HostilePeersTest {
         await("connected", () -> node.isConnected(9));
         byte[] large = new byte[1 << 20];
         for (int i = 0; i < 40; i++) {
-          node.onLoop(
-              () -> {
-                node.links.broadcast(large);
-                node.links.flush();
-              });
+          node.onLoop(() -> {
+            node.links.broadcast(large);
+            node.links.flush();
+          });
           assertThat(cluster.node(1).next().bytes()).hasSize(large.length);
           stranger.frame(new byte[] {1});
         }
@@ -257,14 +256,13 @@ class HostilePeersTest {
         messages[i][messages[i].length / 2] = 99;
       }
       PeerCluster.Node from = cluster.node(0);
-      from.onLoop(
-          () -> {
-            for (byte[] message : messages) {
-              from.links.broadcast(message);
-              from.links.broadcast(new byte[] {5});
-            }
-            from.links.flush();
-          });
+      from.onLoop(() -> {
+        for (byte[] message : messages) {
+          from.links.broadcast(message);
+          from.links.broadcast(new byte[] {5});
+        }
+        from.links.flush();
+      });
       for (byte[] message : messages) {
         assertThat(Arrays.equals(cluster.node(1).next().bytes(), message)).isTrue();
         assertThat(cluster.node(1).next().bytes()).containsExactly(5);

@@ -75,11 +75,10 @@ final class PeerCluster implements AutoCloseable {
     }
 
     void send(int peer, byte[] message) {
-      onLoop(
-          () -> {
-            links.send(peer, message);
-            links.flush();
-          });
+      onLoop(() -> {
+        links.send(peer, message);
+        links.flush();
+      });
     }
 
     /** Forgets all connections, as a process that begins anew. */

@@ -157,11 +157,10 @@ final class Service implements AutoCloseable {
     }
 
     void send(int replica, byte[] message) {
-      onLoop(
-          () -> {
-            links.send(replica, message);
-            links.flush();
-          });
+      onLoop(() -> {
+        links.send(replica, message);
+        links.flush();
+      });
     }
 
     void onLoop(Runnable task) {

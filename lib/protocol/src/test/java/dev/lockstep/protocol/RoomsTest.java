@@ -63,21 +63,20 @@ class RoomsTest {
   @TestFactory
   Stream<DynamicTest> noPartKnowsAnother() {
     return PARTS.entrySet().stream()
-        .map(
-            part ->
-                DynamicTest.dynamicTest(
-                    part.getKey(),
-                    () ->
-                        noClasses()
-                            .that(resideInAnyPackage(REPLICA + part.getKey()))
-                            .should()
-                            .dependOnClassesThat(
-                                resideInAnyPackage(others(part.getKey(), part.getValue())))
-                            .because(
-                                "what a part concludes reaches others as a changed fact or as an"
-                                    + " event of life; so it can be read and tested alone")
-                            .allowEmptyShould(true)
-                            .check(PROTOCOL)));
+        .map(part ->
+            DynamicTest.dynamicTest(
+                part.getKey(),
+                () ->
+                    noClasses()
+                        .that(resideInAnyPackage(REPLICA + part.getKey()))
+                        .should()
+                        .dependOnClassesThat(
+                            resideInAnyPackage(others(part.getKey(), part.getValue())))
+                        .because(
+                            "what a part concludes reaches others as a changed fact or as an"
+                                + " event of life; so it can be read and tested alone")
+                        .allowEmptyShould(true)
+                        .check(PROTOCOL)));
   }
 
   private static String[] others(String part, List<String> allowed) {

@@ -91,12 +91,11 @@ class TidyTest {
             .collect(Collectors.toSet());
     assertThat(rules).hasSizeGreaterThan(30);
     List<String> dangling = new ArrayList<>();
-    texts(
-        (path, text) ->
-            matches(RULES, text)
-                .flatMap(found -> matches(Pattern.compile("\\d+"), found.group(1)))
-                .filter(number -> !rules.contains(number.group()))
-                .forEach(number -> dangling.add(path + ": RULES " + number.group())));
+    texts((path, text) ->
+        matches(RULES, text)
+            .flatMap(found -> matches(Pattern.compile("\\d+"), found.group(1)))
+            .filter(number -> !rules.contains(number.group()))
+            .forEach(number -> dangling.add(path + ": RULES " + number.group())));
     assertThat(dangling).isEmpty();
   }
 
@@ -116,12 +115,11 @@ class TidyTest {
             .forEach(test -> wrong.add("docs/protocol.md: " + row.get(0) + " names " + test));
       }
     }
-    SOURCES.forEach(
-        (path, text) ->
-            matches(TRACE, comments(text))
-                .map(MatchResult::group)
-                .filter(code -> !traces.contains(code))
-                .forEach(code -> wrong.add(path + ": trace " + code)));
+    SOURCES.forEach((path, text) ->
+        matches(TRACE, comments(text))
+            .map(MatchResult::group)
+            .filter(code -> !traces.contains(code))
+            .forEach(code -> wrong.add(path + ": trace " + code)));
     matches(TRACE, PROTOCOL)
         .map(MatchResult::group)
         .filter(code -> !traces.contains(code))
@@ -230,12 +228,11 @@ class TidyTest {
     try (Stream<Path> entries = Files.list(ROOT.resolve("examples"))) {
       assertThat(entries.map(entry -> entry.resolve("pom.xml")).filter(Files::exists))
           .isNotEmpty()
-          .allSatisfy(
-              pom ->
-                  assertThat(Files.readAllLines(pom))
-                      .filteredOn(line -> line.contains("<lockstep.version>"))
-                      .map(String::strip)
-                      .containsExactly("<lockstep.version>" + version + "</lockstep.version>"));
+          .allSatisfy(pom ->
+              assertThat(Files.readAllLines(pom))
+                  .filteredOn(line -> line.contains("<lockstep.version>"))
+                  .map(String::strip)
+                  .containsExactly("<lockstep.version>" + version + "</lockstep.version>"));
     }
   }
 
@@ -280,15 +277,14 @@ class TidyTest {
             .map(found -> found.group(1))
             .collect(Collectors.toSet());
     List<String> wrong = new ArrayList<>();
-    DOCUMENTS.forEach(
-        (path, text) -> {
-          if (ABOUT_THE_CODE.matcher(path.toString()).matches() && !path.endsWith("CHANGELOG.md")) {
-            matches(NAMED, text)
-                .filter(named -> !named.group(1).startsWith("java"))
-                .filter(named -> !types.contains(named.group(2)) || !isThere(named))
-                .forEach(named -> wrong.add(path + ": " + named.group()));
-          }
-        });
+    DOCUMENTS.forEach((path, text) -> {
+      if (ABOUT_THE_CODE.matcher(path.toString()).matches() && !path.endsWith("CHANGELOG.md")) {
+        matches(NAMED, text)
+            .filter(named -> !named.group(1).startsWith("java"))
+            .filter(named -> !types.contains(named.group(2)) || !isThere(named))
+            .forEach(named -> wrong.add(path + ": " + named.group()));
+      }
+    });
     assertThat(wrong).isEmpty();
   }
 
@@ -305,25 +301,22 @@ class TidyTest {
     return files.isEmpty()
         || files.stream()
             .filter(source -> ("/" + source.getKey()).endsWith(folder + file.substring(1)))
-            .anyMatch(
-                source ->
-                    named.group(3) == null
-                        || Pattern.compile("\\b" + named.group(3) + "\\b")
-                            .matcher(source.getValue())
-                            .find());
+            .anyMatch(source ->
+                named.group(3) == null
+                    || Pattern.compile("\\b" + named.group(3) + "\\b")
+                        .matcher(source.getValue())
+                        .find());
   }
 
   @Test
   void everyLinkOfADocumentLeadsSomewhere() {
     Pattern link = Pattern.compile("\\]\\(([^)#:]+)(#[^)]*)?\\)");
     List<String> dead = new ArrayList<>();
-    DOCUMENTS.forEach(
-        (path, text) ->
-            matches(link, text)
-                .map(found -> found.group(1))
-                .filter(
-                    target -> !Files.exists(ROOT.resolve(path).resolveSibling(target).normalize()))
-                .forEach(target -> dead.add(path + ": " + target)));
+    DOCUMENTS.forEach((path, text) ->
+        matches(link, text)
+            .map(found -> found.group(1))
+            .filter(target -> !Files.exists(ROOT.resolve(path).resolveSibling(target).normalize()))
+            .forEach(target -> dead.add(path + ": " + target)));
     assertThat(dead).isEmpty();
   }
 

@@ -137,10 +137,9 @@ public record ReplicaStatus(
         && connected.size() >= needed
         && conditions.stream()
             .map(Condition::code)
-            .noneMatch(
-                code ->
-                    code.severity() == Condition.Severity.UNAVAILABLE
-                        && code != Condition.Code.DIVERGED);
+            .noneMatch(code ->
+                code.severity() == Condition.Severity.UNAVAILABLE
+                    && code != Condition.Code.DIVERGED);
   }
 
   /** Whether it takes part, and has not diverged. */

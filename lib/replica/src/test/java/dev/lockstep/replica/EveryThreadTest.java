@@ -116,10 +116,9 @@ public class EveryThreadTest {
 
   private static void die(ReplicaServer parts, Class<? extends Executor> type, String... path) {
     type.cast(field(parts, path))
-        .execute(
-            () -> {
-              throw new LinkageError("for the test");
-            });
+        .execute(() -> {
+          throw new LinkageError("for the test");
+        });
   }
 
   /** Of nothing that could be verified. */
@@ -260,17 +259,13 @@ public class EveryThreadTest {
             Durability.DURABLE,
             ReplicaConfig.Timing.defaults(),
             ReplicaConfig.Budgets.defaults());
-    assertThatThrownBy(
-            () ->
-                ServiceReplica.builder(
-                        cluster, settings, KEYS.replicas().get(0), new DeadlyService())
-                    .start())
+    assertThatThrownBy(() ->
+            ServiceReplica.builder(cluster, settings, KEYS.replicas().get(0), new DeadlyService())
+                .start())
         .hasMessageContaining("signing key");
-    assertThatThrownBy(
-            () ->
-                ServiceReplica.builder(
-                        cluster, settings, others.replicas().get(0), new DeadlyService())
-                    .start())
+    assertThatThrownBy(() ->
+            ServiceReplica.builder(cluster, settings, others.replicas().get(0), new DeadlyService())
+                .start())
         .isInstanceOf(IOException.class);
     assertAllGone("lockstep-0");
   }

@@ -146,11 +146,10 @@ final class RocksIndex implements Index {
 
   @Override
   public int length(byte[] key) throws IOException {
-    return use(
-        db -> {
-          byte[] length = db.get(lengths(), key);
-          return length != null ? ByteBuffer.wrap(length).getInt() : Change.lengthOf(db.get(key));
-        });
+    return use(db -> {
+      byte[] length = db.get(lengths(), key);
+      return length != null ? ByteBuffer.wrap(length).getInt() : Change.lengthOf(db.get(key));
+    });
   }
 
   @Override
@@ -302,11 +301,10 @@ final class RocksIndex implements Index {
   }
 
   private List<Path> tables() throws IOException {
-    return use(
-        db ->
-            db.getLiveFilesMetaData().stream()
-                .map(table -> Path.of(table.path(), table.fileName()))
-                .toList());
+    return use(db ->
+        db.getLiveFilesMetaData().stream()
+            .map(table -> Path.of(table.path(), table.fileName()))
+            .toList());
   }
 
   @Override
@@ -316,25 +314,23 @@ final class RocksIndex implements Index {
 
   @Override
   public void compact() throws IOException {
-    use(
-        db -> {
-          for (ColumnFamilyHandle family : families) {
-            db.compactRange(family, null, null, settings.compacting);
-          }
-          return db;
-        });
+    use(db -> {
+      for (ColumnFamilyHandle family : families) {
+        db.compactRange(family, null, null, settings.compacting);
+      }
+      return db;
+    });
   }
 
   private void write(Filling filling) throws IOException {
-    use(
-        db -> {
-          try (WriteBatch batch = new WriteBatch()) {
-            room.update(db, families);
-            filling.fill(db, batch);
-            db.write(settings.writing, batch);
-          }
-          return db;
-        });
+    use(db -> {
+      try (WriteBatch batch = new WriteBatch()) {
+        room.update(db, families);
+        filling.fill(db, batch);
+        db.write(settings.writing, batch);
+      }
+      return db;
+    });
   }
 
   private interface Filling {
@@ -343,25 +339,22 @@ final class RocksIndex implements Index {
 
   @Override
   public void write(Collection<Change> changes) throws IOException {
-    write(
-        (db, batch) -> {
-          for (Change change : changes) {
-            int length = Change.lengthOf(change.value());
-            if (length >= LARGE_BYTES) {
-              batch.put(
-                  lengths(),
-                  change.key(),
-                  ByteBuffer.allocate(Integer.BYTES).putInt(length).array());
-            } else if (db.get(lengths(), change.key()) != null) {
-              batch.delete(lengths(), change.key());
-            }
-            if (change.value() == null) {
-              batch.delete(change.key());
-            } else {
-              batch.put(change.key(), change.value());
-            }
-          }
-        });
+    write((db, batch) -> {
+      for (Change change : changes) {
+        int length = Change.lengthOf(change.value());
+        if (length >= LARGE_BYTES) {
+          batch.put(
+              lengths(), change.key(), ByteBuffer.allocate(Integer.BYTES).putInt(length).array());
+        } else if (db.get(lengths(), change.key()) != null) {
+          batch.delete(lengths(), change.key());
+        }
+        if (change.value() == null) {
+          batch.delete(change.key());
+        } else {
+          batch.put(change.key(), change.value());
+        }
+      }
+    });
     empty.onWritten(changes);
   }
 
@@ -376,12 +369,11 @@ final class RocksIndex implements Index {
     }
     if (last != null) {
       byte[] end = Arrays.copyOf(last.key(), last.key().length + 1);
-      write(
-          (db, batch) -> {
-            for (ColumnFamilyHandle family : families) {
-              batch.deleteRange(family, from, end);
-            }
-          });
+      write((db, batch) -> {
+        for (ColumnFamilyHandle family : families) {
+          batch.deleteRange(family, from, end);
+        }
+      });
     }
   }
 
@@ -438,14 +430,13 @@ final class RocksIndex implements Index {
   @Override
   public synchronized void saveImage(long instance, byte[] label) throws IOException {
     folder.dropImages(each -> each == instance);
-    use(
-        db -> {
-          try (Checkpoint checkpoint = Checkpoint.create(db)) {
-            room.update(db, families);
-            checkpoint.createCheckpoint(folder.image(instance).toString());
-          }
-          return db;
-        });
+    use(db -> {
+      try (Checkpoint checkpoint = Checkpoint.create(db)) {
+        room.update(db, families);
+        checkpoint.createCheckpoint(folder.image(instance).toString());
+      }
+      return db;
+    });
     folder.label(instance, label);
   }
 

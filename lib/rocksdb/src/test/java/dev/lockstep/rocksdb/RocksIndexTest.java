@@ -118,13 +118,12 @@ class RocksIndexTest {
 
   private void assertRange(byte[] from, byte[] to) {
     List<byte[]> wanted = new ArrayList<>();
-    expected.forEach(
-        (key, value) -> {
-          if ((from == null || Arrays.compareUnsigned(key, from) >= 0)
-              && (to == null || Arrays.compareUnsigned(key, to) < 0)) {
-            Collections.addAll(wanted, key, value);
-          }
-        });
+    expected.forEach((key, value) -> {
+      if ((from == null || Arrays.compareUnsigned(key, from) >= 0)
+          && (to == null || Arrays.compareUnsigned(key, to) < 0)) {
+        Collections.addAll(wanted, key, value);
+      }
+    });
     List<byte[]> forward = new ArrayList<>();
     store.scan(from, to, (key, value) -> forward.add(key) && forward.add(value));
     List<byte[]> backward = new ArrayList<>();
@@ -274,13 +273,11 @@ class RocksIndexTest {
             () -> {
               for (int i = 0; i < 4; i++) {
                 RollingStore on = i % 2 == 0 ? store : onHeap;
-                assertThatThrownBy(
-                        () ->
-                            on.atomically(
-                                () -> {
-                                  overflowIn(on);
-                                  throw new IllegalStateException("undo");
-                                }))
+                assertThatThrownBy(() ->
+                        on.atomically(() -> {
+                          overflowIn(on);
+                          throw new IllegalStateException("undo");
+                        }))
                     .hasMessage("undo");
               }
             },

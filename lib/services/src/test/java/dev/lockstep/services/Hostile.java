@@ -100,10 +100,8 @@ public final class Hostile {
         assertThat(e).hasMessageNotContaining("null");
       }
     }
-    assertThatThrownBy(
-            () ->
-                service.restore(
-                    new ByteArrayInputStream(Arrays.copyOf(snapshot, snapshot.length + 1))))
+    assertThatThrownBy(() ->
+            service.restore(new ByteArrayInputStream(Arrays.copyOf(snapshot, snapshot.length + 1))))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("more follows");
   }

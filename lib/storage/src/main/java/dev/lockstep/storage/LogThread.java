@@ -104,13 +104,12 @@ final class LogThread {
   /** Writes, forces and confirms all that was handed over, and ends. Waits for that. */
   void finish() throws InterruptedException {
     AtomicBoolean hasRun = new AtomicBoolean();
-    queue.execute(
-        () -> {
-          attempt(writer::work);
-          attempt(force::force);
-          attempt(this::confirmAndTruncate);
-          hasRun.set(true);
-        });
+    queue.execute(() -> {
+      attempt(writer::work);
+      attempt(force::force);
+      attempt(this::confirmAndTruncate);
+      hasRun.set(true);
+    });
     environment.await(queue.end(), Environment.FOREVER);
     if (!hasRun.get()) {
       onFailure.accept(new IOException("the log's thread has died"));

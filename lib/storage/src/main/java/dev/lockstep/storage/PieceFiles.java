@@ -125,12 +125,11 @@ final class PieceFiles implements Pieces {
   /** Without those that only a running transfer names, which may not have arrived. */
   synchronized List<Digest> referenced() {
     Map<Digest, Integer> counts = new HashMap<>(references);
-    held.forEach(
-        (path, digests) -> {
-          if (path.toString().endsWith(CheckpointStore.PART)) {
-            digests.forEach(digest -> counts.merge(digest, -1, Integer::sum));
-          }
-        });
+    held.forEach((path, digests) -> {
+      if (path.toString().endsWith(CheckpointStore.PART)) {
+        digests.forEach(digest -> counts.merge(digest, -1, Integer::sum));
+      }
+    });
     counts.values().removeIf(count -> count <= 0);
     return List.copyOf(counts.keySet());
   }

@@ -48,19 +48,18 @@ final class SegmentCloser {
   /** Releases the log's hold on a segment in the background. */
   void release(Segment segment) {
     backlog.incrementAndGet();
-    executor.execute(
-        () -> {
-          try {
-            long begin = environment.nanoTime();
-            segment.release();
-            long rest = restNanos(environment.nanoTime() - begin, backlog.decrementAndGet());
-            environment.await(finishing, rest);
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          } catch (IOException | RuntimeException e) {
-            onFailure.accept(e);
-          }
-        });
+    executor.execute(() -> {
+      try {
+        long begin = environment.nanoTime();
+        segment.release();
+        long rest = restNanos(environment.nanoTime() - begin, backlog.decrementAndGet());
+        environment.await(finishing, rest);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      } catch (IOException | RuntimeException e) {
+        onFailure.accept(e);
+      }
+    });
   }
 
   static long restNanos(long freeingNanos, int waiting) {

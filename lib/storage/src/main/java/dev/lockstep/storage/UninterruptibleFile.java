@@ -49,11 +49,10 @@ final class UninterruptibleFile implements DiskFile {
 
   @Override
   public void write(ByteBuffer source, long position) throws IOException {
-    use(
-        open -> {
-          open.write(source.duplicate(), position);
-          return 0;
-        });
+    use(open -> {
+      open.write(source.duplicate(), position);
+      return 0;
+    });
     source.position(source.limit());
   }
 
@@ -65,11 +64,10 @@ final class UninterruptibleFile implements DiskFile {
 
   @Override
   public void force() throws IOException {
-    use(
-        open -> {
-          open.force();
-          return 0;
-        });
+    use(open -> {
+      open.force();
+      return 0;
+    });
   }
 
   @Override
@@ -79,11 +77,10 @@ final class UninterruptibleFile implements DiskFile {
 
   @Override
   public void truncate(long size) throws IOException {
-    use(
-        open -> {
-          open.truncate(size);
-          return 0;
-        });
+    use(open -> {
+      open.truncate(size);
+      return 0;
+    });
   }
 
   @Override

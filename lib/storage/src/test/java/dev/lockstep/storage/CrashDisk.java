@@ -211,12 +211,11 @@ class CrashDisk implements Disk {
   public synchronized void syncDirectory(Path directory) throws IOException {
     operation();
     syncedNames.keySet().removeIf(path -> path.getParent().equals(directory));
-    names.forEach(
-        (path, inode) -> {
-          if (path.getParent().equals(directory)) {
-            syncedNames.put(path, inode);
-          }
-        });
+    names.forEach((path, inode) -> {
+      if (path.getParent().equals(directory)) {
+        syncedNames.put(path, inode);
+      }
+    });
     nameChanges.removeIf(
         change -> (change.from != null ? change.from : change.to).getParent().equals(directory));
   }

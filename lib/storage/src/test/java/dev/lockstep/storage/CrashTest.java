@@ -227,11 +227,10 @@ class CrashTest {
 
     private List<Record> relevant(List<Record> records) {
       return records.stream()
-          .filter(
-              record -> {
-                long at = instanceOf(record);
-                return at > 0 && at >= below;
-              })
+          .filter(record -> {
+            long at = instanceOf(record);
+            return at > 0 && at >= below;
+          })
           .toList();
     }
 

@@ -16,9 +16,8 @@ class DiskFailureTest {
   void aFullDiskIsNamedWithItsPath() throws IOException {
     try (DiskFile full = Disk.SYSTEM.open(Path.of("/dev/full"))) {
       assertThatThrownBy(() -> full.write(ByteBuffer.allocate(1), 0))
-          .satisfies(
-              failure ->
-                  assertThat(failure).hasMessage("/dev/full: " + failure.getCause().getMessage()));
+          .satisfies(failure ->
+              assertThat(failure).hasMessage("/dev/full: " + failure.getCause().getMessage()));
     }
   }
 }

@@ -258,10 +258,9 @@ class LogVerifierTest {
             new StateCopy(source, next, next.now(), GENESIS, VERIFIER).to(copy, 2).lastDecision())
         .isEqualTo(40);
     Domains early = Domains.only(LogFixture.CLUSTER).restoredAfter(39, new Digest(1, 1, 1, 1));
-    assertThatThrownBy(
-            () ->
-                new StateCopy(source, early, early.now(), GENESIS, VERIFIER)
-                    .to(temporary.resolve("early"), 2))
+    assertThatThrownBy(() ->
+            new StateCopy(source, early, early.now(), GENESIS, VERIFIER)
+                .to(temporary.resolve("early"), 2))
         .hasMessageContaining("instance 40 has a certificate with a bad vote");
   }
 

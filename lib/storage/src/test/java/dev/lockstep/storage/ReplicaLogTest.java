@@ -280,25 +280,23 @@ class ReplicaLogTest {
     try (ReplicaLog log = ReplicaLog.open(directory, config, listener)) {
       log.start();
       Thread reader =
-          new Thread(
-              () -> {
-                SplittableRandom random = new SplittableRandom(1);
-                while (!done.get()) {
-                  try {
-                    long first = log.firstDecision();
-                    long from =
-                        Math.max(1, first - 5)
-                            + random.nextLong(1 + log.lastDecision() - first + 5);
-                    for (Record.Decided decided : log.readDecisions(from, Long.MAX_VALUE, 2000)) {
-                      assertThat(decided).isEqualTo(LogFixture.decided(from++, 200));
-                      read.incrementAndGet();
-                    }
-                  } catch (IOException | RuntimeException | AssertionError e) {
-                    failed.set(e);
-                    return;
-                  }
+          new Thread(() -> {
+            SplittableRandom random = new SplittableRandom(1);
+            while (!done.get()) {
+              try {
+                long first = log.firstDecision();
+                long from =
+                    Math.max(1, first - 5) + random.nextLong(1 + log.lastDecision() - first + 5);
+                for (Record.Decided decided : log.readDecisions(from, Long.MAX_VALUE, 2000)) {
+                  assertThat(decided).isEqualTo(LogFixture.decided(from++, 200));
+                  read.incrementAndGet();
                 }
-              });
+              } catch (IOException | RuntimeException | AssertionError e) {
+                failed.set(e);
+                return;
+              }
+            }
+          });
       reader.start();
       long ticket = 0;
       for (long instance = 1; instance <= 3000 || read.get() < 1000; instance++) {

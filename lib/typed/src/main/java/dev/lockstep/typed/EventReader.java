@@ -127,11 +127,10 @@ public final class EventReader<E> {
     return known.after == after && known.upTo > after
         // A restore may have discarded what was passed over.
         ? page(after, known.upTo, limit, hasTimes)
-            .exceptionallyCompose(
-                failure ->
-                    failure.getCause() instanceof RefusedException
-                        ? page(after, after, limit, hasTimes)
-                        : failedFuture(failure))
+            .exceptionallyCompose(failure ->
+                failure.getCause() instanceof RefusedException
+                    ? page(after, after, limit, hasTimes)
+                    : failedFuture(failure))
         : page(after, after, limit, hasTimes);
   }
 
@@ -147,11 +146,10 @@ public final class EventReader<E> {
         .opening(
             TypedCalls.result(invoker.invokeUnorderedAsync(command)),
             reply -> events(new String(reply, UTF_8).lines().toList(), after, limit, asksForTimes))
-        .exceptionally(
-            failure ->
-                asksForTimes && lacksTimes(failure.getCause())
-                    ? page(after, from, limit, false)
-                    : failedFuture(failure))
+        .exceptionally(failure ->
+            asksForTimes && lacksTimes(failure.getCause())
+                ? page(after, from, limit, false)
+                : failedFuture(failure))
         .thenCompose(events -> events);
   }
 
@@ -208,14 +206,13 @@ public final class EventReader<E> {
     CompletableFuture<List<Event<E>>> result = new CompletableFuture<>();
     Passed before = passed;
     hint.thenCompose(any -> result.isDone() ? result : patientPage(after))
-        .whenComplete(
-            (events, failure) -> {
-              if (failure != null) {
-                result.completeExceptionally(failure);
-              } else if (!events.isEmpty() || !passed.equals(before)) {
-                result.complete(events);
-              }
-            });
+        .whenComplete((events, failure) -> {
+          if (failure != null) {
+            result.completeExceptionally(failure);
+          } else if (!events.isEmpty() || !passed.equals(before)) {
+            result.complete(events);
+          }
+        });
     return result.completeOnTimeout(List.of(), IDLE_MILLIS, TimeUnit.MILLISECONDS);
   }
 
@@ -223,14 +220,13 @@ public final class EventReader<E> {
     return page(after, MAX_PAGE)
         .exceptionallyCompose(
             failure -> isUnsent(failure.getCause()) ? page(after, MAX_PAGE) : failedFuture(failure))
-        .exceptionally(
-            failure -> {
-              Throwable cause = failure.getCause();
-              if (!willPass(cause)) {
-                throw new CompletionException(cause);
-              }
-              return List.of();
-            });
+        .exceptionally(failure -> {
+          Throwable cause = failure.getCause();
+          if (!willPass(cause)) {
+            throw new CompletionException(cause);
+          }
+          return List.of();
+        });
   }
 
   /** That happens once when a session has expired, and each time when the proxy is closed. */

@@ -27,12 +27,10 @@ record MapCodec(WordCodec keys, boolean hasStringKeys, Codec element) implements
       throw new Mismatch("has two keys with the same text");
     }
     int start = out.append('{').length();
-    all.forEach(
-        (key, each) -> {
-          CanonicalJson.quote(
-              keys.print(key, version), out.length() == start ? out : out.append(','));
-          element.write(Mismatch.present(each), out.append(':'), version);
-        });
+    all.forEach((key, each) -> {
+      CanonicalJson.quote(keys.print(key, version), out.length() == start ? out : out.append(','));
+      element.write(Mismatch.present(each), out.append(':'), version);
+    });
     out.append('}');
   }
 

@@ -39,15 +39,14 @@ record SchemaWalk(boolean isStrict, BiFunction<JsonTree, JsonTree, JsonTree> rep
   void fields(JsonTree value, JsonTree schema) {
     value
         .fields()
-        .replaceAll(
-            (name, field) ->
-                part(
-                    name,
-                    field,
-                    schema
-                        .get("properties")
-                        .fields()
-                        .getOrDefault(name, schema.get("additionalProperties"))));
+        .replaceAll((name, field) ->
+            part(
+                name,
+                field,
+                schema
+                    .get("properties")
+                    .fields()
+                    .getOrDefault(name, schema.get("additionalProperties"))));
     for (JsonTree required : schema.get("required").items()) {
       if (!value.fields().containsKey(required.string())) {
         throw new Mismatch("is missing").in(required.string());

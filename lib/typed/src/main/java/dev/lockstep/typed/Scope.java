@@ -93,11 +93,10 @@ final class Scope {
 
   /** The same for an action without a result. */
   void runAtomically(Runnable action) {
-    atomically(
-        () -> {
-          action.run();
-          return true;
-        });
+    atomically(() -> {
+      action.run();
+      return true;
+    });
   }
 
   /** The same for the action of a timer, which has no caller even if a call made it fire. */

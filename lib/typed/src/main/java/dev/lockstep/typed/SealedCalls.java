@@ -29,12 +29,11 @@ public final class SealedCalls {
 
   /** With two processors, the default of futures would start a thread for each call. */
   private static final Executor THREADS =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task, "lockstep-sealing");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "lockstep-sealing");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   private final Optional<String> declared;
 

@@ -132,9 +132,8 @@ final class SealedCodec implements Codec {
   public void describe(String path, int version, List<String> lines) {
     lines.add(path + ": one of the records " + names(version));
     variants(version)
-        .forEach(
-            each ->
-                each.codec.describe(path + "(" + each.type.getSimpleName() + ")", version, lines));
+        .forEach(each ->
+            each.codec.describe(path + "(" + each.type.getSimpleName() + ")", version, lines));
   }
 
   @Override

@@ -84,14 +84,13 @@ final class TimerFiring {
     long now = scope.context().timestampMicros();
     while (true) {
       try {
-        return scope.atomically(
-            () -> {
-              byte[] reply = command.get();
-              if (scope.hasMetOverdue()) {
-                throw new TooEarly();
-              }
-              return reply;
-            });
+        return scope.atomically(() -> {
+          byte[] reply = command.get();
+          if (scope.hasMetOverdue()) {
+            throw new TooEarly();
+          }
+          return reply;
+        });
       } catch (RuntimeException | AssertionError e) {
         if (!scope.hasMetOverdue()) {
           throw e;
@@ -138,11 +137,10 @@ final class TimerFiring {
     }
     return json.chars()
         .limit(SHOWN_OF_KEY)
-        .mapToObj(
-            each ->
-                each >= ' ' && each <= '~'
-                    ? Character.toString(each)
-                    : "\\u" + HexFormat.of().toHexDigits((char) each))
+        .mapToObj(each ->
+            each >= ' ' && each <= '~'
+                ? Character.toString(each)
+                : "\\u" + HexFormat.of().toHexDigits((char) each))
         .collect(Collectors.joining("", "", json.length() > SHOWN_OF_KEY ? "..." : ""));
   }
 }

@@ -88,14 +88,13 @@ public final class TypedCalls {
 
   /** The same for a reply that is still to come. */
   public static CompletableFuture<byte[]> result(CompletableFuture<byte[]> reply) {
-    return reply.handle(
-        (bytes, failure) -> {
-          if (failure == null) {
-            return result(bytes);
-          }
-          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-          throw cause instanceof CommandThrewException ? threw() : new CompletionException(cause);
-        });
+    return reply.handle((bytes, failure) -> {
+      if (failure == null) {
+        return result(bytes);
+      }
+      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      throw cause instanceof CommandThrewException ? threw() : new CompletionException(cause);
+    });
   }
 
   /** The refusal that stands for a {@link CommandThrewException}. */

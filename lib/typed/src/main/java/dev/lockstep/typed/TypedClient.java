@@ -92,19 +92,18 @@ public final class TypedClient<T> {
 
   /** The service, whose methods wait for their results. */
   public T service() {
-    return proxy(
-        call -> {
-          try {
-            return result(
-                call,
-                TypedCalls.result(
-                    call.method.isRead()
-                        ? invokerOf(call).invokeUnordered(sealed(call))
-                        : invokerOf(call).invokeOrdered(sealed(call))));
-          } catch (CommandThrewException e) {
-            throw TypedCalls.threw();
-          }
-        });
+    return proxy(call -> {
+      try {
+        return result(
+            call,
+            TypedCalls.result(
+                call.method.isRead()
+                    ? invokerOf(call).invokeUnordered(sealed(call))
+                    : invokerOf(call).invokeOrdered(sealed(call))));
+      } catch (CommandThrewException e) {
+        throw TypedCalls.threw();
+      }
+    });
   }
 
   /**
@@ -133,11 +132,10 @@ public final class TypedClient<T> {
   }
 
   private T recorder(List<Call> made) {
-    return proxy(
-        call -> {
-          made.add(call);
-          return placeholder(call);
-        });
+    return proxy(call -> {
+      made.add(call);
+      return placeholder(call);
+    });
   }
 
   /** Unusual numbers, so that arithmetic on them shows. */

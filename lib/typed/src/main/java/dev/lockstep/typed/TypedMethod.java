@@ -55,10 +55,9 @@ record TypedMethod(
 
   private static TypedMethod of(Method method, String where) {
     if (Stream.of(TypedService.class.getMethods())
-        .anyMatch(
-            own ->
-                own.getName().equals(method.getName())
-                    && Arrays.equals(own.getParameterTypes(), method.getParameterTypes()))) {
+        .anyMatch(own ->
+            own.getName().equals(method.getName())
+                && Arrays.equals(own.getParameterTypes(), method.getParameterTypes()))) {
       throw new IllegalArgumentException(
           where + " is a method of TypedService too; give it another name");
     }

@@ -40,11 +40,9 @@ class AuctionTest {
     cluster.client().onPush(new TypedPushes().on("won", Auction.Lot.class, won::add));
     TypedClient<Auction> client = TypedClient.of(Auction.class, cluster.client());
     client
-        .runAsync(
-            auction ->
-                auction.offer(
-                    new Auction.Offer(
-                        lot, time, List.of(new ClientIdentity(cluster.client().id())))))
+        .runAsync(auction ->
+            auction.offer(
+                new Auction.Offer(lot, time, List.of(new ClientIdentity(cluster.client().id())))))
         .join();
     client.service().bid(new Auction.Bid(lot, 5));
     assertThat(client.callAsync(auction -> auction.lot(lot)).join().price()).isEqualTo(5);
@@ -68,11 +66,10 @@ class AuctionTest {
             .checked()
             .start()) {
       Auction auction = open(cluster, "vase", Duration.ofHours(1));
-      assertThatThrownBy(
-              () ->
-                  TypedClient.of(Auction.class, cluster.newClient())
-                      .service()
-                      .bid(new Auction.Bid("vase", 9)))
+      assertThatThrownBy(() ->
+              TypedClient.of(Auction.class, cluster.newClient())
+                  .service()
+                  .bid(new Auction.Bid("vase", 9)))
           .isInstanceOfSatisfying(
               RefusedException.class, e -> assertThat(e.code()).isEqualTo("forbidden"));
       restartAll(cluster);

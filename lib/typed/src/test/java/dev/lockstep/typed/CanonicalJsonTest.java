@@ -82,7 +82,8 @@ class CanonicalJsonTest {
         """
         {"who":"00000000-0000-00ab-0000-0000000000cd", "text":"\\u00e9😀\\/\\"\\\\\\n\\u001f", "big":-9223372036854775808, "small":-0,
          "flag":true, "money":12.50, "raw":"AP8", "at":"2030-01-31T13:00:00.5+01:00", "span":"P1DT90S", "day":"2030-01-31",
-         "id":"0000000A-0000-0000-0000-000000000001", "color":"RED", "list":[1,null], "map":{"b":1,"a":2}, "none":null}""";
+         "id":"0000000A-0000-0000-0000-000000000001", "color":"RED", "list":[1,null], "map":{"b":1,"a":2}, "none":null}\
+        """;
     Codec codec = Codecs.of(All.class, "");
     assertThat(
             CanonicalJson.write(
@@ -90,16 +91,18 @@ class CanonicalJsonTest {
         .asString(UTF_8)
         .isEqualTo(
             """
-        {"at":"2030-01-31T12:00:00.500Z","big":-9223372036854775808,"color":"RED","day":"2030-01-31","flag":true,\
-        "id":"0000000a-0000-0000-0000-000000000001","list":[1,null],"map":{"a":2,"b":1},"money":12.50,"raw":"AP8=",\
-        "small":0,"span":"PT24H1M30S","text":"é😀/\\"\\\\\\n\\u001F","who":"cab-cd"}""");
+            {"at":"2030-01-31T12:00:00.500Z","big":-9223372036854775808,"color":"RED","day":"2030-01-31","flag":true,\
+            "id":"0000000a-0000-0000-0000-000000000001","list":[1,null],"map":{"a":2,"b":1},"money":12.50,"raw":"AP8=",\
+            "small":0,"span":"PT24H1M30S","text":"é😀/\\"\\\\\\n\\u001F","who":"cab-cd"}\
+            """);
     List<String> shape = new ArrayList<>();
     codec.describe("", 1, shape);
     assertThat(String.join("", shape))
         .isEqualTo(
             """
-        : object.at: date-time.big: long.color: one of "RED".day: date.flag: boolean.id: uuid.list[]?: long.map{}: int\
-        .money: decimal.none?: string.raw: bytes.small: int.span: duration.text: string.who: identity""");
+            : object.at: date-time.big: long.color: one of "RED".day: date.flag: boolean.id: uuid.list[]?: long.map{}: int\
+            .money: decimal.none?: string.raw: bytes.small: int.span: duration.text: string.who: identity\
+            """);
   }
 
   private static String error(byte[] json) {
@@ -116,22 +119,22 @@ class CanonicalJsonTest {
       quoteCharacter = '`',
       textBlock =
           """
-      ``| it must be a JSON object
-      {}| the field 'n' is missing
-      {"n":13}| it is not acceptable
-      {"n":1.0}| the field 'n' must be a whole number of 32 bits
-      {"n":2147483648}| the field 'n' must be a whole number of 32 bits
-      {"n":1,"n":1}| the field 'n' is given twice
-      {"n":1,"later":1}| the field 'later' is unknown in version 1 of the service
-      {"n":1,"é":1}| the field '?' is unknown in version 1 of the service
-      {"n":1,"color":"BLUE"}| the field 'color' must be one of "RED"
-      {"n":1,"words":["a",null]}| the field 'words.1' must be a string in quotes
-      {"n":1,"words":["\\ud800"]}| the field 'words.0' is not valid Unicode
-      {"money":1e999999999}| the field 'money' must be a number like 12.50, with at most 100 digits on either side and no exponent
-      {"n":"a",}| it is not valid JSON
-      {"n":1}{}| it is not valid JSON
-      {"n":1,"words":[| it is not valid JSON
-      """)
+          ``| it must be a JSON object
+          {}| the field 'n' is missing
+          {"n":13}| it is not acceptable
+          {"n":1.0}| the field 'n' must be a whole number of 32 bits
+          {"n":2147483648}| the field 'n' must be a whole number of 32 bits
+          {"n":1,"n":1}| the field 'n' is given twice
+          {"n":1,"later":1}| the field 'later' is unknown in version 1 of the service
+          {"n":1,"é":1}| the field '?' is unknown in version 1 of the service
+          {"n":1,"color":"BLUE"}| the field 'color' must be one of "RED"
+          {"n":1,"words":["a",null]}| the field 'words.1' must be a string in quotes
+          {"n":1,"words":["\\ud800"]}| the field 'words.0' is not valid Unicode
+          {"money":1e999999999}| the field 'money' must be a number like 12.50, with at most 100 digits on either side and no exponent
+          {"n":"a",}| it is not valid JSON
+          {"n":1}{}| it is not valid JSON
+          {"n":1,"words":[| it is not valid JSON
+          """)
   void errorsAreFixed(String json, String expected) {
     assertThat(error(json.getBytes(UTF_8))).isEqualTo(expected);
   }
@@ -221,10 +224,10 @@ class CanonicalJsonTest {
       delimiter = '|',
       textBlock =
           """
-      pay { "b": [2, 1, {"y":null, "x":1.50}], "\\u0061": "\\/" }| pay {"a":"/","b":[2,1,{"x":1.50,"y":null}]}
-      pay {"a": | pay {"a":
-      pay "\\ud800"| pay "\\ud800"
-      """)
+          pay { "b": [2, 1, {"y":null, "x":1.50}], "\\u0061": "\\/" }| pay {"a":"/","b":[2,1,{"x":1.50,"y":null}]}
+          pay {"a": | pay {"a":
+          pay "\\ud800"| pay "\\ud800"
+          """)
   void normalFormIsFixed(String command, String expected) {
     assertThat(TypedCalls.normalForm(command.getBytes(UTF_8))).asString(UTF_8).isEqualTo(expected);
   }

@@ -266,11 +266,10 @@ class EventLogTest {
       BlockingQueue<Event<Said>> seen = new LinkedBlockingQueue<>();
       EventReader<Said> remote = EventReader.of("said", Said.class, cluster.newClient());
       FutureTask<Void> follower =
-          new FutureTask<>(
-              () -> {
-                remote.follow(0, seen::add);
-                return null;
-              });
+          new FutureTask<>(() -> {
+            remote.follow(0, seen::add);
+            return null;
+          });
       new Thread(follower).start();
       Chat writer = TypedClient.of(Chat.class, cluster.client()).service();
       for (int position = 1; position <= 8; position++) {

@@ -183,67 +183,67 @@ class ModelTypesTest {
       quoteCharacter = '`',
       textBlock =
           """
-      payment| {'amount':5, 'type':'Card'}| {'type':'Card','amount':5}
-      payment| {'type':'Cash'}| {'type':'Cash'}
-      payment| {'type':'Voucher','code':''}| the field 'type' must be one of 'Card', 'Cash'
-      payment| {'amount':{'type':'Card'}}| the field 'type' must be one of 'Card', 'Cash'
-      payment| {'type':['Cash']}| the field 'type' must be one of 'Card', 'Cash'
-      payment| {'type':'Cash','type':'Card'}| the field 'type' is given twice
-      payment| {'type':'Cash','amount':5}| the field 'amount' is unknown in version 1 of the service
-      payment| {'amount':5,,'type':'Card'}| it is not valid JSON
-      payment| 'Cash'| it must be a JSON object
-      result| {'value':1,'type':'Ok'}| {'type':'Ok','value':1}
-      result| {'type':'Failed','errors':[1]}| the field 'errors.0' must be a string in quotes
-      pages| {'items':[{'next':'LOW','items':[]}]}| {'items':[{'items':[],'next':'LOW'}]}
-      id| {'number':1}| {'number':1}
-      sku| 'sku-07'| 'sku-7'
-      sku| 'seven'| it is not acceptable
-      sku| 7| it must be a string in quotes
-      numbers| [10,9,-1]| [-1,9,10]
-      numbers| [2147483647,-2147483648]| [-2147483648,2147483647]
-      numbers| [-2147483649]| the field '0' must be a whole number of 32 bits
-      byText| {'a':9223372036854775807,'b':-9223372036854775808}| {'a':9223372036854775807,'b':-9223372036854775808}
-      byText| {'a':9223372036854775808}| the field 'a' must be a whole number of 64 bits
-      byText| {'a':-9223372036854775809}| the field 'a' must be a whole number of 64 bits
-      byText| {'a':18446744073709551617}| the field 'a' must be a whole number of 64 bits
-      byFlag| {'true':1,'yes':2}| the field 'yes' has a name that must be true or false
-      numbers| [1,2,1]| the field '2' is given twice
-      levels| ['LOW','HIGH']| ['HIGH','LOW']
-      ranks| ['HIGH','LOW']| ['LOW','HIGH']
-      ranks| ['LOW','LOW']| the field '1' is given twice
-      payments| [{'type':'Cash'},{'type':'Card','amount':10},{'type':'Card','amount':9}]| [{'type':'Card','amount':9},{'type':'Card','amount':10},{'type':'Cash'}]
-      prices| [1.00,2,1.0]| [1.0,1.00,2]
-      sets| [['b','a'],['c'],[null,'z']]| [['c'],[null,'z'],['a','b']]
-      sets| [['b','a'],['a','b']]| the field '1' is given twice
-      maps| [{'b':[]},{'a':['/w==']},{'a':['AA==']},{}]| [{},{'a':['AA==']},{'a':['/w==']},{'b':[]}]
-      byLevel| {'LOW':1,'HIGH':2}| {'HIGH':2,'LOW':1}
-      byLevel| {'EXTREME':1}| the field 'EXTREME' has a name that must be one of 'HIGH', 'LOW'
-      byId| {'0000000a-0000-0000-0000-000000000000':1,'0000000A-0000-0000-0000-000000000000':1}| the field '0000000A-0000-0000-0000-000000000000' is given twice
-      byNumber| {'10':1,'9':2}| {'9':2,'10':1}
-      byNumber| {'+9':1}| the field '+9' has a name that must be a whole number of 64 bits
-      bySku| {'sku-9':1,'sku-10':2}| {'sku-10':2,'sku-9':1}
-      currency| 'EUR'| 'EUR'
-      currency| 'ZWG'| it must be a currency code like 'EUR', from 2020 or earlier
-      time| '09:30'| '09:30:00'
-      time| '09:30:00.500'| '09:30:00.5'
-      time| '24:00:00'| it must be a time of day like '12:00:00'
-      local| '+10000-01-31T09:30'| '+10000-01-31T09:30:00'
-      local| '2030-01-31t09:30'| it must be a local time like '2030-01-31T12:00:00'
-      offsetDate| '2030-01-31T09:30+01:00'| '2030-01-31T09:30:00+01:00'
-      offsetDate| '2030-01-31T09:30:00.000-00:00'| '2030-01-31T09:30:00Z'
-      offsetDate| '2030-01-31T09:30+01'| it must be a time like '2030-01-31T12:00:00+01:00'
-      offsetTime| '09:30-00:44:30'| '09:30:00-00:44:30'
-      offset| '+00:00'| 'Z'
-      offset| '+19:00'| it must be an offset like '+01:00'
-      year| -44| -44
-      year| 1000000000| it must be a year like 2030
-      month| '+10000-01'| '+10000-01'
-      month| '-0001-12'| '-0001-12'
-      day| '--02-29'| '--02-29'
-      day| '--02-30'| it must be a day of the year like '--01-31'
-      periods| ['P1Y-2M','P0Y']| ['P0D','P1Y-2M']
-      periods| ['P9999999999D']| the field '0' must be a period like 'P1Y2M3D'
-      """)
+          payment| {'amount':5, 'type':'Card'}| {'type':'Card','amount':5}
+          payment| {'type':'Cash'}| {'type':'Cash'}
+          payment| {'type':'Voucher','code':''}| the field 'type' must be one of 'Card', 'Cash'
+          payment| {'amount':{'type':'Card'}}| the field 'type' must be one of 'Card', 'Cash'
+          payment| {'type':['Cash']}| the field 'type' must be one of 'Card', 'Cash'
+          payment| {'type':'Cash','type':'Card'}| the field 'type' is given twice
+          payment| {'type':'Cash','amount':5}| the field 'amount' is unknown in version 1 of the service
+          payment| {'amount':5,,'type':'Card'}| it is not valid JSON
+          payment| 'Cash'| it must be a JSON object
+          result| {'value':1,'type':'Ok'}| {'type':'Ok','value':1}
+          result| {'type':'Failed','errors':[1]}| the field 'errors.0' must be a string in quotes
+          pages| {'items':[{'next':'LOW','items':[]}]}| {'items':[{'items':[],'next':'LOW'}]}
+          id| {'number':1}| {'number':1}
+          sku| 'sku-07'| 'sku-7'
+          sku| 'seven'| it is not acceptable
+          sku| 7| it must be a string in quotes
+          numbers| [10,9,-1]| [-1,9,10]
+          numbers| [2147483647,-2147483648]| [-2147483648,2147483647]
+          numbers| [-2147483649]| the field '0' must be a whole number of 32 bits
+          byText| {'a':9223372036854775807,'b':-9223372036854775808}| {'a':9223372036854775807,'b':-9223372036854775808}
+          byText| {'a':9223372036854775808}| the field 'a' must be a whole number of 64 bits
+          byText| {'a':-9223372036854775809}| the field 'a' must be a whole number of 64 bits
+          byText| {'a':18446744073709551617}| the field 'a' must be a whole number of 64 bits
+          byFlag| {'true':1,'yes':2}| the field 'yes' has a name that must be true or false
+          numbers| [1,2,1]| the field '2' is given twice
+          levels| ['LOW','HIGH']| ['HIGH','LOW']
+          ranks| ['HIGH','LOW']| ['LOW','HIGH']
+          ranks| ['LOW','LOW']| the field '1' is given twice
+          payments| [{'type':'Cash'},{'type':'Card','amount':10},{'type':'Card','amount':9}]| [{'type':'Card','amount':9},{'type':'Card','amount':10},{'type':'Cash'}]
+          prices| [1.00,2,1.0]| [1.0,1.00,2]
+          sets| [['b','a'],['c'],[null,'z']]| [['c'],[null,'z'],['a','b']]
+          sets| [['b','a'],['a','b']]| the field '1' is given twice
+          maps| [{'b':[]},{'a':['/w==']},{'a':['AA==']},{}]| [{},{'a':['AA==']},{'a':['/w==']},{'b':[]}]
+          byLevel| {'LOW':1,'HIGH':2}| {'HIGH':2,'LOW':1}
+          byLevel| {'EXTREME':1}| the field 'EXTREME' has a name that must be one of 'HIGH', 'LOW'
+          byId| {'0000000a-0000-0000-0000-000000000000':1,'0000000A-0000-0000-0000-000000000000':1}| the field '0000000A-0000-0000-0000-000000000000' is given twice
+          byNumber| {'10':1,'9':2}| {'9':2,'10':1}
+          byNumber| {'+9':1}| the field '+9' has a name that must be a whole number of 64 bits
+          bySku| {'sku-9':1,'sku-10':2}| {'sku-10':2,'sku-9':1}
+          currency| 'EUR'| 'EUR'
+          currency| 'ZWG'| it must be a currency code like 'EUR', from 2020 or earlier
+          time| '09:30'| '09:30:00'
+          time| '09:30:00.500'| '09:30:00.5'
+          time| '24:00:00'| it must be a time of day like '12:00:00'
+          local| '+10000-01-31T09:30'| '+10000-01-31T09:30:00'
+          local| '2030-01-31t09:30'| it must be a local time like '2030-01-31T12:00:00'
+          offsetDate| '2030-01-31T09:30+01:00'| '2030-01-31T09:30:00+01:00'
+          offsetDate| '2030-01-31T09:30:00.000-00:00'| '2030-01-31T09:30:00Z'
+          offsetDate| '2030-01-31T09:30+01'| it must be a time like '2030-01-31T12:00:00+01:00'
+          offsetTime| '09:30-00:44:30'| '09:30:00-00:44:30'
+          offset| '+00:00'| 'Z'
+          offset| '+19:00'| it must be an offset like '+01:00'
+          year| -44| -44
+          year| 1000000000| it must be a year like 2030
+          month| '+10000-01'| '+10000-01'
+          month| '-0001-12'| '-0001-12'
+          day| '--02-29'| '--02-29'
+          day| '--02-30'| it must be a day of the year like '--01-31'
+          periods| ['P1Y-2M','P0Y']| ['P0D','P1Y-2M']
+          periods| ['P9999999999D']| the field '0' must be a period like 'P1Y2M3D'
+          """)
   void bytesAndRefusalsAreFixed(String type, String json, String expected) {
     String verdict;
     try {
@@ -260,13 +260,13 @@ class ModelTypesTest {
       quoteCharacter = '`',
       textBlock =
           """
-      payment| : one of the records "Card", "Cash"; (Card): object; (Card).type: tag; (Card).amount: long; (Cash): object; (Cash).type: tag
-      id| : object; .number: long
-      numbers| : set; []: int
-      ranks| : sorted set; []: one of "HIGH", "LOW"
-      byLevel| {key}: one of "HIGH", "LOW"; {}: long
-      bySku| {key}: string; {}: long
-      """)
+          payment| : one of the records "Card", "Cash"; (Card): object; (Card).type: tag; (Card).amount: long; (Cash): object; (Cash).type: tag
+          id| : object; .number: long
+          numbers| : set; []: int
+          ranks| : sorted set; []: one of "HIGH", "LOW"
+          byLevel| {key}: one of "HIGH", "LOW"; {}: long
+          bySku| {key}: string; {}: long
+          """)
   void shapesAreFixed(String type, String expected) {
     assertThat(shape(codec(type))).isEqualTo(expected);
   }
@@ -299,20 +299,20 @@ class ModelTypesTest {
       quoteCharacter = '`',
       textBlock =
           """
-      raw| Page.items has the type T, which is not fully known here; write the type argument
-      wild| is a wildcard
-      zoned| depends on each JDK's rules of time zones; use OffsetDateTime
-      unsorted| has elements that are not Comparable
-      byRecord| has keys that are not one text each
-      twice| use one Optional
-      open| Open permits Plain, but may permit only records
-      clashing| Typed.type has the name of the field that tells the records of Clashing apart
-      twins| Twins permits two records named Twin
-      term| Negation.of is in a type that contains itself
-      unparsed| needs toString(), equals(Object) and 'static Unparsed parse(String)'
-      unequal| needs toString(), equals(Object)
-      coded| must be a class or a record
-      """)
+          raw| Page.items has the type T, which is not fully known here; write the type argument
+          wild| is a wildcard
+          zoned| depends on each JDK's rules of time zones; use OffsetDateTime
+          unsorted| has elements that are not Comparable
+          byRecord| has keys that are not one text each
+          twice| use one Optional
+          open| Open permits Plain, but may permit only records
+          clashing| Typed.type has the name of the field that tells the records of Clashing apart
+          twins| Twins permits two records named Twin
+          term| Negation.of is in a type that contains itself
+          unparsed| needs toString(), equals(Object) and 'static Unparsed parse(String)'
+          unequal| needs toString(), equals(Object)
+          coded| must be a class or a record
+          """)
   void aTypeWithoutAnEncodingGetsAdvice(String type, String advice) {
     assertThatThrownBy(() -> codec(type))
         .isInstanceOf(IllegalArgumentException.class)
@@ -369,7 +369,8 @@ class ModelTypesTest {
             {'type':'object','title':'PaymentCard','properties':{'type':{'type':'string','enum':['Card']},\
             'amount':{'type':'integer','format':'int64'}},'required':['type','amount']},\
             {'type':'object','title':'PaymentCash','properties':{'type':{'type':'string','enum':['Cash']}},\
-            'required':['type']}],'discriminator':{'propertyName':'type'}""");
+            'required':['type']}],'discriminator':{'propertyName':'type'}\
+            """);
     assertThat(codec("pages").schema(1)).contains("\"PageOfPageOfLevel\"", "\"PageOfLevel\"");
     assertThat(codec("result").schema(1)).contains("\"ResultOfLongAndStringOk\"");
   }

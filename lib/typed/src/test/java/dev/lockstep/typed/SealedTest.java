@@ -185,19 +185,17 @@ class SealedTest {
             "'nte' is unknown",
             "{'value':" + ada,
             "not valid JSON")
-        .forEach(
-            (person, reason) ->
-                assertThatThrownBy(() -> put.seal(putting(person), sealer))
-                    .isInstanceOf(RefusedException.class)
-                    .hasMessageContaining(reason));
+        .forEach((person, reason) ->
+            assertThatThrownBy(() -> put.seal(putting(person), sealer))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining(reason));
     SealedCalls earlier = SealedCalls.of(TypedMethod.allOf(Files.class).get("get").operation(1));
     assertThatThrownBy(() -> earlier.seal(putting("{'value':1,'readers':[]}"), sealer))
         .isInstanceOf(RefusedException.class);
-    assertThatThrownBy(
-            () ->
-                TypedClient.of(Files.class, contexts.invoker(service))
-                    .service()
-                    .put(file(Sealed.forOrganisations(ADA))))
+    assertThatThrownBy(() ->
+            TypedClient.of(Files.class, contexts.invoker(service))
+                .service()
+                .put(file(Sealed.forOrganisations(ADA))))
         .hasMessageContaining("no keys");
   }
 

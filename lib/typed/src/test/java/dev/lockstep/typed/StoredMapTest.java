@@ -161,10 +161,9 @@ class StoredMapTest {
   void boundsThatOnlyLookAscendingAreRefused() {
     assertThatThrownBy(() -> map(Owned.class).range(new Owned("a", NIL), new Owned("a", MAX), 9))
         .hasMessageContaining("use withPrefix");
-    assertThatThrownBy(
-            () ->
-                map(ClientIdentity.class)
-                    .range(new ClientIdentity(NIL), new ClientIdentity(new UUID(0, -1)), 9))
+    assertThatThrownBy(() ->
+            map(ClientIdentity.class)
+                .range(new ClientIdentity(NIL), new ClientIdentity(new UUID(0, -1)), 9))
         .hasMessageContaining("signed");
     assertThatThrownBy(() -> map(Status.class).range(Status.OPEN, Status.DONE, 9))
         .hasMessageContaining("by name");

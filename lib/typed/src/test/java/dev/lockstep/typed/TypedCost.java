@@ -94,20 +94,18 @@ final class TypedCost {
         String name = "counter-" + id;
         TypedClient<Tally> client = TypedClient.of(Tally.class, typedProxy.openSession());
         Invoker session = bytesProxy.openSession();
-        typedCalls.add(
-            () ->
-                client
-                    .callAsync(tally -> tally.add(new Tally.Addition(name, 1)))
-                    .thenApply(Tally.Sum::value));
-        bytesCalls.add(
-            () ->
-                session
-                    .invokeOrderedAsync(
-                        ByteBuffer.allocate(Long.BYTES + name.length())
-                            .putLong(1)
-                            .put(name.getBytes(UTF_8))
-                            .array())
-                    .thenApply(sum -> ByteBuffer.wrap(sum).getLong()));
+        typedCalls.add(() ->
+            client
+                .callAsync(tally -> tally.add(new Tally.Addition(name, 1)))
+                .thenApply(Tally.Sum::value));
+        bytesCalls.add(() ->
+            session
+                .invokeOrderedAsync(
+                    ByteBuffer.allocate(Long.BYTES + name.length())
+                        .putLong(1)
+                        .put(name.getBytes(UTF_8))
+                        .array())
+                .thenApply(sum -> ByteBuffer.wrap(sum).getLong()));
       }
       for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
         double plain = rate(bytesCalls);
@@ -144,17 +142,15 @@ final class TypedCost {
       CompletableFuture<Void> ended) {
     client
         .get()
-        .whenComplete(
-            (sum, failure) -> {
-              done.incrementAndGet();
-              if (failure != null || (before > 0 && sum != before + 1)) {
-                ended.completeExceptionally(
-                    new AssertionError(sum + " follows " + before, failure));
-              } else if (System.nanoTime() - end < 0) {
-                callUntil(client, sum, end, done, ended);
-              } else {
-                ended.complete(null);
-              }
-            });
+        .whenComplete((sum, failure) -> {
+          done.incrementAndGet();
+          if (failure != null || (before > 0 && sum != before + 1)) {
+            ended.completeExceptionally(new AssertionError(sum + " follows " + before, failure));
+          } else if (System.nanoTime() - end < 0) {
+            callUntil(client, sum, end, done, ended);
+          } else {
+            ended.complete(null);
+          }
+        });
   }
 }

@@ -223,11 +223,10 @@ class TypedServiceTest {
 
   @Test
   void stateInAFieldIsRefused() {
-    assertThatThrownBy(
-            () ->
-                new Second(host, Tagged.class) {
-                  long count;
-                })
+    assertThatThrownBy(() ->
+            new Second(host, Tagged.class) {
+              long count;
+            })
         .hasMessageContaining(".count is not final");
   }
 

@@ -260,11 +260,8 @@ class ByzantineTest {
   private double refused() {
     return IntStream.range(0, cluster.size())
         .filter(id -> id != liar)
-        .mapToDouble(
-            id ->
-                cluster
-                    .replica(id)
-                    .metric("lockstep_protocol_events_total", "event=\"over_budget\""))
+        .mapToDouble(id ->
+            cluster.replica(id).metric("lockstep_protocol_events_total", "event=\"over_budget\""))
         .sum();
   }
 

@@ -328,15 +328,14 @@ class HostileTest {
     SSLContext member = RawPeer.tls(replica.tlsKey(), replica.tlsCertificate());
     withstand(
         "frames that claim 2 GB",
-        List.of(
-            () -> {
-              try (RawPeer peer = new RawPeer(clientPort(0), client)) {
-                claim(peer);
-              }
-              try (RawPeer peer = new RawPeer(peerPort(1), member)) {
-                claim(peer);
-              }
-            }));
+        List.of(() -> {
+          try (RawPeer peer = new RawPeer(clientPort(0), client)) {
+            claim(peer);
+          }
+          try (RawPeer peer = new RawPeer(peerPort(1), member)) {
+            claim(peer);
+          }
+        }));
     assertThat(network("oversized_frame")).isGreaterThan(oversized);
   }
 
@@ -494,13 +493,12 @@ class HostileTest {
           for (int id = 0; id < cluster.size(); id++) {
             RawPeer peer = connections.peers().get(id);
             int replier = id; // each is to send the whole list
-            attackers.add(
-                () -> {
-                  Request read = RawPeer.unordered(client, ++sequence[0], command);
-                  peer.send(new Message.ClientRequest(read, replier));
-                  peer.out.flush();
-                  TimeUnit.MILLISECONDS.sleep(2);
-                });
+            attackers.add(() -> {
+              Request read = RawPeer.unordered(client, ++sequence[0], command);
+              peer.send(new Message.ClientRequest(read, replier));
+              peer.out.flush();
+              TimeUnit.MILLISECONDS.sleep(2);
+            });
           }
           return Attack.start(attackers, connections);
         },

@@ -43,15 +43,14 @@ class LargeStateTest {
       byte[] key = ByteBuffer.allocate(8).putInt(client).putInt((int) (number % 100)).array();
       store
           .putAsync(key, new byte[VALUE_BYTES])
-          .whenComplete(
-              (version, failure) -> {
-                if (failure == null) {
-                  completed.increment();
-                  put(store, client, number + 1);
-                } else if (running) {
-                  failures.add(failure.toString());
-                }
-              });
+          .whenComplete((version, failure) -> {
+            if (failure == null) {
+              completed.increment();
+              put(store, client, number + 1);
+            } else if (running) {
+              failures.add(failure.toString());
+            }
+          });
     }
   }
 

@@ -58,14 +58,13 @@ class ManyProcessesTest {
     private static void call(ClientSession session) {
       session
           .invokeOrderedAsync(new byte[0])
-          .whenComplete(
-              (reply, failure) -> {
-                if (failure != null) {
-                  failure.printStackTrace();
-                  Runtime.getRuntime().halt(1);
-                }
-                call(session);
-              });
+          .whenComplete((reply, failure) -> {
+            if (failure != null) {
+              failure.printStackTrace();
+              Runtime.getRuntime().halt(1);
+            }
+            call(session);
+          });
     }
   }
 
@@ -127,9 +126,8 @@ class ManyProcessesTest {
             cluster
                 .replica(0)
                 .status()
-                .filter(
-                    status ->
-                        status.json().replace(" ", "").contains("\"clients\":" + clients.size()))
+                .filter(status ->
+                    status.json().replace(" ", "").contains("\"clients\":" + clients.size()))
                 .isPresent());
   }
 

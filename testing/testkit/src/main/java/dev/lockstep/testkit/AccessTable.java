@@ -109,29 +109,26 @@ public final class AccessTable<O> {
    */
   public void check(O operation, CallKind kind, byte[] command, String... roles) {
     tried.add(operation);
-    clients.forEach(
-        (role, proxy) -> {
-          Object before = state.get();
-          if (role.equals(NO_ROLE)) {
-            outsiders.forEach(
-                (who, its) ->
-                    unanswered.put(
-                        "%s (%s) as %s".formatted(operation, kind, who), send(its, kind, command)));
-          }
-          boolean isRefused = isRefused(proxy, kind, command);
-          String call = "%s (%s) as %s".formatted(operation, kind, role);
-          if (isRefused == (role.equals(Access.ADMIN) || List.of(roles).contains(role))) {
-            throw new AssertionError(call + (isRefused ? " is refused" : " is admitted"));
-          } else if (isRefused && !Objects.deepEquals(before, state.get())) {
-            throw new AssertionError(call + " is refused, but changes the state");
-          }
-        });
-    unanswered.forEach(
-        (call, answer) -> {
-          if (answer.isDone() && !answer.isCompletedExceptionally()) {
-            throw new AssertionError(call + " is admitted");
-          }
-        });
+    clients.forEach((role, proxy) -> {
+      Object before = state.get();
+      if (role.equals(NO_ROLE)) {
+        outsiders.forEach((who, its) ->
+            unanswered.put(
+                "%s (%s) as %s".formatted(operation, kind, who), send(its, kind, command)));
+      }
+      boolean isRefused = isRefused(proxy, kind, command);
+      String call = "%s (%s) as %s".formatted(operation, kind, role);
+      if (isRefused == (role.equals(Access.ADMIN) || List.of(roles).contains(role))) {
+        throw new AssertionError(call + (isRefused ? " is refused" : " is admitted"));
+      } else if (isRefused && !Objects.deepEquals(before, state.get())) {
+        throw new AssertionError(call + " is refused, but changes the state");
+      }
+    });
+    unanswered.forEach((call, answer) -> {
+      if (answer.isDone() && !answer.isCompletedExceptionally()) {
+        throw new AssertionError(call + " is admitted");
+      }
+    });
   }
 
   private static CompletableFuture<?> send(ServiceProxy proxy, CallKind kind, byte[] command) {

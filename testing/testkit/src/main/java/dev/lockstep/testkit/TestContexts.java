@@ -159,10 +159,9 @@ public final class TestContexts {
    */
   public Invoker invoker(SingleExecutable service, UUID client, Replier.Outbox pushes) {
     ServiceGate.refusal(ServiceGate.check(service))
-        .ifPresent(
-            text -> {
-              throw new AssertionError(text);
-            });
+        .ifPresent(text -> {
+          throw new AssertionError(text);
+        });
     return new DirectInvoker(this, service, client, pushes);
   }
 }

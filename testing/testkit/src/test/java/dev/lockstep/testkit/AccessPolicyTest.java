@@ -133,16 +133,14 @@ class AccessPolicyTest {
     entries.put(
         "d", proxy -> hasDirectQueries ? proxy.askOne(0, ANY).join() : proxy.invokeUnordered(ANY));
     StringBuilder letters = new StringBuilder();
-    entries.forEach(
-        (letter, entry) -> {
-          try {
-            entry.apply(client);
-            letters.append(letter);
-          } catch (ForbiddenException | CompletionException e) {
-            assertThat(e.getCause() == null ? e : e.getCause())
-                .isInstanceOf(ForbiddenException.class);
-          }
-        });
+    entries.forEach((letter, entry) -> {
+      try {
+        entry.apply(client);
+        letters.append(letter);
+      } catch (ForbiddenException | CompletionException e) {
+        assertThat(e.getCause() == null ? e : e.getCause()).isInstanceOf(ForbiddenException.class);
+      }
+    });
     return letters.toString();
   }
 
@@ -151,11 +149,10 @@ class AccessPolicyTest {
         Map.of(
             "admin", "wkcrod", "writer", "wkcrod", "reader", "rod", "monitor", "", "owner", "",
             "other", "");
-    expected.forEach(
-        (role, letters) ->
-            assertThat(served(cluster.enrol(role, role), hasDirectQueries))
-                .as(role)
-                .isEqualTo(letters));
+    expected.forEach((role, letters) ->
+        assertThat(served(cluster.enrol(role, role), hasDirectQueries))
+            .as(role)
+            .isEqualTo(letters));
     assertThat(served(cluster.enrol("nobody"), hasDirectQueries)).isEmpty();
     // The admin and the writer have had four commands each executed, and nobody else any.
     assertThat(text(cluster.client().invokeUnordered(ANY))).startsWith("8 ");
@@ -275,10 +272,9 @@ class AccessPolicyTest {
               clerk.count(
                   Optional.of("local/".getBytes(UTF_8)), Optional.of("local0".getBytes(UTF_8))))
           .isEqualTo(1);
-      assertThatThrownBy(
-              () ->
-                  clerk.count(
-                      Optional.of("local/".getBytes(UTF_8)), Optional.of("local1".getBytes(UTF_8))))
+      assertThatThrownBy(() ->
+              clerk.count(
+                  Optional.of("local/".getBytes(UTF_8)), Optional.of("local1".getBytes(UTF_8))))
           .isInstanceOf(ForbiddenException.class);
       assertThatThrownBy(() -> clerk.put("local".getBytes(UTF_8), ANY))
           .isInstanceOf(ForbiddenException.class);

@@ -49,14 +49,13 @@ class DirectQueriesTest {
 
     Diary(ServiceHost host) {
       this.host = host;
-      host.runInBackground(
-          () -> {
-            try {
-              Thread.sleep(Long.MAX_VALUE);
-            } catch (InterruptedException e) {
-              background.countDown();
-            }
-          });
+      host.runInBackground(() -> {
+        try {
+          Thread.sleep(Long.MAX_VALUE);
+        } catch (InterruptedException e) {
+          background.countDown();
+        }
+      });
     }
 
     @Override

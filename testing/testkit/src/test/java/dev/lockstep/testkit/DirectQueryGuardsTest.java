@@ -96,9 +96,8 @@ class DirectQueryGuardsTest {
         LimitsBuilder.from(Limits.defaults(View.RequestAuthentication.SIGNED))
             .replyCacheBytes(1 << 20)
             .build();
-    assertThatThrownBy(
-            () ->
-                LocalCluster.hosting(1, 0, host -> new SlowRestore()).limits(small).start().close())
+    assertThatThrownBy(() ->
+            LocalCluster.hosting(1, 0, host -> new SlowRestore()).limits(small).start().close())
         .hasMessageContaining("limits.reply-cache-bytes");
   }
 

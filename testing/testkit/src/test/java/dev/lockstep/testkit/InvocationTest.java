@@ -228,12 +228,11 @@ class InvocationTest {
             .start()) {
       assertThat(cluster.client().invokeOrdered(new byte[1000])).hasSize(1000);
       for (boolean ordered : new boolean[] {true, false}) {
-        assertThatThrownBy(
-                () ->
-                    (ordered
-                            ? cluster.client().invokeOrderedAsync(new byte[3000])
-                            : cluster.client().invokeUnorderedAsync(new byte[3000]))
-                        .get(20, TimeUnit.SECONDS))
+        assertThatThrownBy(() ->
+                (ordered
+                        ? cluster.client().invokeOrderedAsync(new byte[3000])
+                        : cluster.client().invokeUnorderedAsync(new byte[3000]))
+                    .get(20, TimeUnit.SECONDS))
             .cause()
             .asInstanceOf(type(InvocationException.class))
             .extracting(InvocationException::outcome)
@@ -246,9 +245,8 @@ class InvocationTest {
   void comparatorsAndExtractorsMakeOneResultOfDifferentReplies() throws Exception {
     try (LocalCluster<Journal> cluster =
         LocalCluster.builder(4, 1, Journal::new)
-            .replier(
-                (context, command, result, outbox) ->
-                    bytes("share " + Thread.currentThread().getName().hashCode()))
+            .replier((context, command, result, outbox) ->
+                bytes("share " + Thread.currentThread().getName().hashCode()))
             .start()) {
       byte[] joined =
           cluster
@@ -304,11 +302,10 @@ class InvocationTest {
     UUID[] subscriber = new UUID[1];
     try (LocalCluster<Journal> cluster =
         LocalCluster.builder(4, 1, Journal::new)
-            .replier(
-                (context, command, result, outbox) -> {
-                  outbox.push(subscriber[0], command);
-                  return result;
-                })
+            .replier((context, command, result, outbox) -> {
+              outbox.push(subscriber[0], command);
+              return result;
+            })
             .start()) {
       ServiceProxy listening = cluster.newClient();
       subscriber[0] = listening.id();

@@ -53,9 +53,8 @@ class ManyCallsTest {
 
   private static void assertNotExecuted(List<CompletableFuture<byte[]>> calls) {
     assertThat(calls)
-        .extracting(
-            call ->
-                call.handle((result, failure) -> ((InvocationException) failure).outcome()).join())
+        .extracting(call ->
+            call.handle((result, failure) -> ((InvocationException) failure).outcome()).join())
         .containsOnly(Outcome.NOT_EXECUTED);
   }
 
@@ -73,12 +72,11 @@ class ManyCallsTest {
     try (LocalCluster<InvocationTest.Journal> strict =
         LocalCluster.builder(4, 1, InvocationTest.Journal::new)
             .requestVerifier((client, command) -> command.length > 0)
-            .replier(
-                (context, command, result, outbox) -> {
-                  places.add(context.instance() + " " + context.position());
-                  requests.add(context.session() + " " + context.sequence());
-                  return result;
-                })
+            .replier((context, command, result, outbox) -> {
+              places.add(context.instance() + " " + context.position());
+              requests.add(context.session() + " " + context.sequence());
+              return result;
+            })
             .start()) {
       List<List<CompletableFuture<byte[]>>> calls = new ArrayList<>();
       CompletableFuture<byte[]> refused = null;

@@ -60,13 +60,13 @@ class ServiceChecksTest {
       delimiter = '|',
       textBlock =
           """
-      add;random reply;add        | DETERMINISM fails at command "random reply" (instance 2 | its reply is "
-      add;random state;add;get    | DETERMINISM fails at command "random state" (instance 2 | the state after it
-      add;hide;hide               | SNAPSHOTS fails at command "hide" (instance 3           | replies "1" instead of "2"
-      add;add?;random reply       | READS_CHANGE_NOTHING fails at read "add" (after instance 1) | changed the state
-      get?;which way?             | READS_CAN_BE_ORDERED fails at read "which way"          | "false", but executeOrdered answers "true"
-      count if ordered?           | READS_CAN_BE_ORDERED fails at read "count if ordered"   | changes the state
-      """)
+          add;random reply;add        | DETERMINISM fails at command "random reply" (instance 2 | its reply is "
+          add;random state;add;get    | DETERMINISM fails at command "random state" (instance 2 | the state after it
+          add;hide;hide               | SNAPSHOTS fails at command "hide" (instance 3           | replies "1" instead of "2"
+          add;add?;random reply       | READS_CHANGE_NOTHING fails at read "add" (after instance 1) | changed the state
+          get?;which way?             | READS_CAN_BE_ORDERED fails at read "which way"          | "false", but executeOrdered answers "true"
+          count if ordered?           | READS_CAN_BE_ORDERED fails at read "count if ordered"   | changes the state
+          """)
   void namesTheFirstCommandThatFails(String script, String start, String detail) {
     run(Scripted::new, script);
     failure().hasMessageStartingWith(start).hasMessageContaining(detail);

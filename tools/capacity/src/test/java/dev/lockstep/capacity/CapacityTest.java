@@ -38,11 +38,10 @@ class CapacityTest {
     assertThat(calls.heldBy("ann")).isEqualTo(525);
     assertThat(calls.refusals()).isEqualTo(2);
     for (int i = 0; i < 1000; i++) {
-      open.forEach(
-          (identity, claims) -> {
-            claims.remove().close();
-            claims.addAll(fill(calls, identity, 1));
-          });
+      open.forEach((identity, claims) -> {
+        claims.remove().close();
+        claims.addAll(fill(calls, identity, 1));
+      });
     }
     assertThat(calls.heldBy("ann")).isBetween(297L, 303L);
     assertThat(calls.heldBy("bob")).isBetween(297L, 303L);

@@ -66,10 +66,9 @@ public final class GroupSessions {
           // The step itself lists what is given up.
           Loss.refusal(
                   losses(group, remaining), givenUp::contains, new PrintWriter(Writer.nullWriter()))
-              .ifPresent(
-                  refusal -> {
-                    throw new GroupException(refusal);
-                  });
+              .ifPresent(refusal -> {
+                throw new GroupException(refusal);
+              });
         }
       }
 
@@ -98,11 +97,10 @@ public final class GroupSessions {
           extension.losses(group, ViewChange.of(before), ViewChange.of(now)).stream()
               .filter(
                   each -> foreseen.stream().noneMatch(known -> known.name().equals(each.name())))
-              .forEach(
-                  each ->
-                      progress(
-                          "WARNING: after a write during the change, %s; %s."
-                              .formatted(each.danger(), each.remedy())));
+              .forEach(each ->
+                  progress(
+                      "WARNING: after a write during the change, %s; %s."
+                          .formatted(each.danger(), each.remedy())));
         } catch (InvocationException e) {
           progress(
               "WARNING: the service does not tell what was written during the change: "

@@ -160,16 +160,15 @@ public final class InitOptions extends PlacementOptions {
     return write(
         name,
         replicas,
-        settings.andThen(
-            (builder, keys) -> {
-              if (isStoreOnDisk()) {
-                builder.parameter(ReservedParameters.STORE, ReservedParameters.DISK);
-              }
-              if (ownersManage()) {
-                builder.managers(Owner.asManagers(owners, builder.build().faults()));
-                addOrganisations(builder, owners, here, keys);
-              }
-            }));
+        settings.andThen((builder, keys) -> {
+          if (isStoreOnDisk()) {
+            builder.parameter(ReservedParameters.STORE, ReservedParameters.DISK);
+          }
+          if (ownersManage()) {
+            builder.managers(Owner.asManagers(owners, builder.build().faults()));
+            addOrganisations(builder, owners, here, keys);
+          }
+        }));
   }
 
   /** A founder who is none of the owners gets an organisation too, for the first client. */
@@ -181,13 +180,12 @@ public final class InitOptions extends PlacementOptions {
     Map<String, List<Owner>> byName =
         owners.stream()
             .collect(Collectors.groupingBy(Owner::name, TreeMap::new, Collectors.toList()));
-    byName.forEach(
-        (name, own) ->
-            builder.organisation(
-                name,
-                own.stream().map(Owner::authority).filter(Objects::nonNull).toList(),
-                own.stream().map(each -> each.replica().id()).toList(),
-                rolesOf(name)));
+    byName.forEach((name, own) ->
+        builder.organisation(
+            name,
+            own.stream().map(Owner::authority).filter(Objects::nonNull).toList(),
+            own.stream().map(each -> each.replica().id()).toList(),
+            rolesOf(name)));
     owners.forEach(builder::sealingKeyOf);
     Set<String> names = new TreeSet<>(byName.keySet());
     if (owners.stream().map(Owner::authority).noneMatch(here::contains)) {

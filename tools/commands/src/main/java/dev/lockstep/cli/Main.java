@@ -208,12 +208,11 @@ public final class Main implements Runnable {
     HelpSection.install(main);
     Grammar.install(main.getCommandSpec());
     main.getSubcommands()
-        .forEach(
-            (name, command) -> {
-              if (!command.getCommandSpec().positionalParameters().isEmpty()) {
-                Synopses.describe(command, "lockstep " + name + " ");
-              }
-            });
+        .forEach((name, command) -> {
+          if (!command.getCommandSpec().positionalParameters().isEmpty()) {
+            Synopses.describe(command, "lockstep " + name + " ");
+          }
+        });
     return main;
   }
 

@@ -158,13 +158,10 @@ public final class StatusCommand implements Callable<Integer> {
    */
   public boolean mayHaveWarning(String warning) {
     return judged.stream()
-        .anyMatch(
-            row ->
-                row.has("warnings")
-                    ? row.path("warnings")
-                        .valueStream()
-                        .anyMatch(each -> each.asText().equals(warning))
-                    : row.path("conditions").findValuesAsText("code").contains("service_warning"));
+        .anyMatch(row ->
+            row.has("warnings")
+                ? row.path("warnings").valueStream().anyMatch(each -> each.asText().equals(warning))
+                : row.path("conditions").findValuesAsText("code").contains("service_warning"));
   }
 
   /**
@@ -183,14 +180,13 @@ public final class StatusCommand implements Callable<Integer> {
     }
     rows.removeIf(row -> !roles.containsKey(row.path("replica").asInt()));
     rows.forEach(row -> row.put("role", roles.remove(row.path("replica").asInt())));
-    roles.forEach(
-        (id, role) ->
-            rows.add(
-                JsonNodeFactory.instance
-                    .objectNode()
-                    .put("replica", id)
-                    .put("state", "elsewhere")
-                    .put("role", role)));
+    roles.forEach((id, role) ->
+        rows.add(
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("replica", id)
+                .put("state", "elsewhere")
+                .put("role", role)));
     return newest == null ? known.faults() : newest.path("faults").asInt();
   }
 
@@ -316,11 +312,10 @@ public final class StatusCommand implements Callable<Integer> {
       group.get().lines(elsewhere).forEach(out::println);
     } else {
       GroupSurvey.spareByOwnWord(rows)
-          .ifPresent(
-              spare ->
-                  out.println(
-                      HealthLines.describeSpare(spare)
-                          + (isWhole ? "" : " That is the word of the replicas here.")));
+          .ifPresent(spare ->
+              out.println(
+                  HealthLines.describeSpare(spare)
+                      + (isWhole ? "" : " That is the word of the replicas here.")));
     }
     new ReplicaVersions(rows).lines().forEach(out::println);
     boolean hasManagers =

@@ -31,16 +31,15 @@ public final class Text {
   public static String harmless(String text) {
     StringBuilder out = new StringBuilder(text.length());
     text.chars()
-        .forEach(
-            each -> {
-              if (each == '\r') {
-                out.append("\\r");
-              } else if (Character.isISOControl(each) && each != '\n' && each != '\t') {
-                out.append(String.format("\\u%04x", each));
-              } else {
-                out.append((char) each);
-              }
-            });
+        .forEach(each -> {
+          if (each == '\r') {
+            out.append("\\r");
+          } else if (Character.isISOControl(each) && each != '\n' && each != '\t') {
+            out.append(String.format("\\u%04x", each));
+          } else {
+            out.append((char) each);
+          }
+        });
     return out.toString();
   }
 }

@@ -39,11 +39,10 @@ final class Connections {
     Entrance.Ticket ticket =
         entrance.arrive(connection.remoteAddress().hostAddress(), () -> abort(connection));
     tickets.put(connection, ticket);
-    connection.closeHandler(
-        closed -> {
-          tickets.remove(connection);
-          ticket.close();
-        });
+    connection.closeHandler(closed -> {
+      tickets.remove(connection);
+      ticket.close();
+    });
   }
 
   void admit(HttpConnection connection, String identity) {

@@ -198,17 +198,15 @@ final class Dispatcher {
       CompletableFuture<T> result = completedFuture(check).thenCompose(Supplier::get);
       isChecking = true;
       request.pause();
-      result.whenComplete(
-          (value, failure) ->
-              loop.runOnContext(
-                  now -> {
-                    place.close();
-                    isChecking = false;
-                    guarded(() -> next.accept(result.join()));
-                    if (!isChecking) {
-                      request.resume();
-                    }
-                  }));
+      result.whenComplete((value, failure) ->
+          loop.runOnContext(now -> {
+            place.close();
+            isChecking = false;
+            guarded(() -> next.accept(result.join()));
+            if (!isChecking) {
+              request.resume();
+            }
+          }));
     }
 
     void admit() {
@@ -309,12 +307,10 @@ final class Dispatcher {
       }
       timer = loop.owner().setTimer(BODY_MILLIS, id -> endSlowBody());
       request.handler(part -> guarded(() -> add(part, most, memory)));
-      request.exceptionHandler(
-          e ->
-              guarded(
-                  () -> {
-                    throw Problem.badRequest("The body is cut off or malformed.");
-                  }));
+      request.exceptionHandler(e ->
+          guarded(() -> {
+            throw Problem.badRequest("The body is cut off or malformed.");
+          }));
       request.endHandler(end -> guarded(() -> call(route, variables, query)));
     }
 
@@ -332,10 +328,9 @@ final class Dispatcher {
     }
 
     private void endSlowBody() {
-      guarded(
-          () -> {
-            throw Problem.notExecuted(408, "slow-body", "The body did not arrive in time.");
-          });
+      guarded(() -> {
+        throw Problem.notExecuted(408, "slow-body", "The body did not arrive in time.");
+      });
     }
 
     private void requireUnderstood(Route route) {
@@ -402,15 +397,14 @@ final class Dispatcher {
       }
       CompletableFuture<Response> result =
           (family == null ? completedFuture(route) : family.select(call).thenApply(this::named))
-              .thenCompose(
-                  chosen ->
-                      key == null || chosen.spec.isReadOnly
-                          ? start(chosen, call)
-                          : keys.once(
-                              identity,
-                              groupKey(chosen, scope() + IdempotencyKeys.keyOf(key)),
-                              meaning(chosen, scope() + IdempotencyKeys.keyOf(key), head, call),
-                              keyed -> start(chosen, call.with(keyed))))
+              .thenCompose(chosen ->
+                  key == null || chosen.spec.isReadOnly
+                      ? start(chosen, call)
+                      : keys.once(
+                          identity,
+                          groupKey(chosen, scope() + IdempotencyKeys.keyOf(key)),
+                          meaning(chosen, scope() + IdempotencyKeys.keyOf(key), head, call),
+                          keyed -> start(chosen, call.with(keyed))))
               .exceptionally(failure -> unstarted(failure, key != null));
       isCalling = true;
       result.thenAccept(response -> loop.runOnContext(now -> send(response)));

@@ -40,9 +40,8 @@ public final class EntityTags {
         .and(
             request
                 .header(IF_NONE_MATCH)
-                .map(
-                    header ->
-                        matching(tags(header).orElseThrow(EntityTags::malformed), true).negate())
+                .map(header ->
+                    matching(tags(header).orElseThrow(EntityTags::malformed), true).negate())
                 .orElse(version -> true));
   }
 

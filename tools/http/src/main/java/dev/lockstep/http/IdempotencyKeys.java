@@ -84,11 +84,10 @@ final class IdempotencyKeys {
       KeyedRequest keyed = new KeyedRequest(text, meaning);
       keyed
           .run(() -> start.apply(keyed))
-          .thenAccept(
-              response -> {
-                ended(key, call, response, keyed.isKeptInGroup());
-                call.result.complete(response);
-              });
+          .thenAccept(response -> {
+            ended(key, call, response, keyed.isKeptInGroup());
+            call.result.complete(response);
+          });
       return call.result;
     } else if (!Arrays.equals(first.fingerprint, call.fingerprint)) {
       throw reused();

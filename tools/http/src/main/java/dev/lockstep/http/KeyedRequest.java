@@ -38,15 +38,14 @@ final class KeyedRequest {
     isReplay = false;
     return route
         .get()
-        .thenCompose(
-            response -> {
-              if (!isReplay) {
-                return completedFuture(response);
-              }
-              return response.status == 429
-                  ? run(route)
-                  : completedFuture(IdempotencyKeys.replayed(response));
-            });
+        .thenCompose(response -> {
+          if (!isReplay) {
+            return completedFuture(response);
+          }
+          return response.status == 429
+              ? run(route)
+              : completedFuture(IdempotencyKeys.replayed(response));
+        });
   }
 
   Invoker through(Invoker group) {

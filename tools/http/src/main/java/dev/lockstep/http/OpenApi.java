@@ -34,10 +34,8 @@ public final class OpenApi {
         Route.get("/openapi.json", "getDescription", "This description.")
             .returns(Object.class)
             .open()
-            .async(
-                request ->
-                    members(all)
-                        .thenApply(known -> Response.json(describe(title, version, known)))));
+            .async(request ->
+                members(all).thenApply(known -> Response.json(describe(title, version, known)))));
     describe(title, version, all); // refuses a type without a schema now
     return all;
   }
@@ -104,13 +102,12 @@ public final class OpenApi {
     if (route.reply != null) {
       content(success, route.reply);
     }
-    route.replyHeaders.forEach(
-        (name, text) ->
-            success
-                .withObjectProperty("headers")
-                .putObject(name)
-                .put("description", text)
-                .set("schema", schema(String.class)));
+    route.replyHeaders.forEach((name, text) ->
+        success
+            .withObjectProperty("headers")
+            .putObject(name)
+            .put("description", text)
+            .set("schema", schema(String.class)));
     if (route.method.equals("GET")
         && parameters.stream()
             .anyMatch(each -> each.name().equalsIgnoreCase(EntityTags.IF_NONE_MATCH))) {
@@ -127,11 +124,9 @@ public final class OpenApi {
     String schema = content.schema();
     if (schema != null) {
       ObjectNode media = holder.putObject("content").putObject(content.mediaType());
-      given.add(
-          () ->
-              media.set(
-                  "schema",
-                  new NamedSchemas(root.withObject("/components/schemas")).hoist(schema)));
+      given.add(() ->
+          media.set(
+              "schema", new NamedSchemas(root.withObject("/components/schemas")).hoist(schema)));
       return;
     }
     holder

@@ -262,10 +262,9 @@ public final class Route {
     /** The route stands for these. */
     public Route family(Family members) {
       family = members;
-      return async(
-          request ->
-              CompletableFuture.failedFuture(
-                  new IllegalStateException("a family is no member of another")));
+      return async(request ->
+          CompletableFuture.failedFuture(
+              new IllegalStateException("a family is no member of another")));
     }
 
     private static Content content(Class<?> type) {

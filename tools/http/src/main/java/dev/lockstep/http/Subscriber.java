@@ -72,30 +72,27 @@ final class Subscriber {
   }
 
   private void unlessEnded(Runnable step) {
-    loop.runOnContext(
-        now -> {
-          if (!endings.isEmpty()) {
-            step.run();
-          }
-        });
+    loop.runOnContext(now -> {
+      if (!endings.isEmpty()) {
+        step.run();
+      }
+    });
   }
 
   /** Asks for more only when the last events are sent, so a slow reader holds one portion. */
   private void pull(EventFeed feed) {
     completedFuture(feed)
         .thenCompose(EventFeed::next)
-        .whenComplete(
-            (items, failure) ->
-                unlessEnded(
-                    () -> {
-                      if (failure != null) {
-                        fail(failure);
-                      } else if (items.isEmpty()) {
-                        pull(feed);
-                      } else {
-                        request.response().write(text(items)).onSuccess(sent -> pull(feed));
-                      }
-                    }));
+        .whenComplete((items, failure) ->
+            unlessEnded(() -> {
+              if (failure != null) {
+                fail(failure);
+              } else if (items.isEmpty()) {
+                pull(feed);
+              } else {
+                request.response().write(text(items)).onSuccess(sent -> pull(feed));
+              }
+            }));
   }
 
   private static String text(List<EventFeed.Item> items) {
@@ -122,12 +119,11 @@ final class Subscriber {
       isDropped.set(true);
       loop.runOnContext(now -> Connections.abort(request.connection()));
     } else {
-      unlessEnded(
-          () ->
-              request
-                  .response()
-                  .write(Buffer.buffer(event))
-                  .onComplete(sent -> unread.addAndGet(-event.length)));
+      unlessEnded(() ->
+          request
+              .response()
+              .write(Buffer.buffer(event))
+              .onComplete(sent -> unread.addAndGet(-event.length)));
     }
   }
 }

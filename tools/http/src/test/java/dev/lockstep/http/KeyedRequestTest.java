@@ -37,13 +37,11 @@ class KeyedRequestTest {
   private int attempt() {
     KeyedRequest request = new KeyedRequest("key", new byte[0]);
     return request
-        .run(
-            () ->
-                request
-                    .through(group)
-                    .invokeOrderedAsync(new byte[0])
-                    .thenApply(
-                        number -> Response.bytes(number).withStatus(number[0] < 2 ? 429 : 200)))
+        .run(() ->
+            request
+                .through(group)
+                .invokeOrderedAsync(new byte[0])
+                .thenApply(number -> Response.bytes(number).withStatus(number[0] < 2 ? 429 : 200)))
         .join()
         .status;
   }

@@ -51,13 +51,9 @@ class WebServerTest {
         List.of(
             Route.post("/sum", "sum", "")
                 .accepts(Sum.class)
-                .blocking(
-                    call ->
-                        Response.text(
-                            ""
-                                + call.json(Sum.class).terms().stream()
-                                    .mapToLong(term -> term)
-                                    .sum())),
+                .blocking(call ->
+                    Response.text(
+                        "" + call.json(Sum.class).terms().stream().mapToLong(term -> term).sum())),
             Route.post("/hold", "hold", "").accepts(byte[].class).async(call -> hold()),
             Route.get("/read", "read", "").async(call -> hold()),
             Route.get("/echo/{text}", "echo", "")

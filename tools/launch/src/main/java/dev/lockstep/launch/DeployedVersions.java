@@ -65,19 +65,16 @@ public final class DeployedVersions {
     boolean isNamed = GroupRule.NAMED_MIGRATION_CODE.holdsUnder(change.rulesVersion());
     List<Integer> ready = new ArrayList<>();
     List<String> lacking = new ArrayList<>();
-    ranges.forEach(
-        (id, range) -> {
-          if (range
-              .filter(
-                  each ->
-                      each.contains(version) && (!isNamed || each.newest() == change.codeVersion()))
-              .isPresent()) {
-            ready.add(id);
-          } else {
-            lacking.add(
-                "replica " + id + range.map(each -> " has " + each).orElse(" does not answer"));
-          }
-        });
+    ranges.forEach((id, range) -> {
+      if (range
+          .filter(
+              each -> each.contains(version) && (!isNamed || each.newest() == change.codeVersion()))
+          .isPresent()) {
+        ready.add(id);
+      } else {
+        lacking.add("replica " + id + range.map(each -> " has " + each).orElse(" does not answer"));
+      }
+    });
     boolean isQuorum = Quorum.isFormed(view, ready);
     if (!lacking.isEmpty() && !(isForced && isQuorum)) {
       throw new GroupException(

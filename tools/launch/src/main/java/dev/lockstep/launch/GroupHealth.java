@@ -35,9 +35,8 @@ public final class GroupHealth {
     return CompletableFuture.allOf(
             view.everybody()
                 .map(View.Member::replica)
-                .map(
-                    id ->
-                        ask(id).thenAccept(answer -> answer.ifPresent(own -> answers.put(id, own))))
+                .map(id ->
+                    ask(id).thenAccept(answer -> answer.ifPresent(own -> answers.put(id, own))))
                 .toArray(CompletableFuture<?>[]::new))
         .thenApply(done -> unfit(view, answers));
   }
@@ -56,11 +55,10 @@ public final class GroupHealth {
       HealthQuery own = answers.get(id);
       long witnesses =
           answers.entrySet().stream()
-              .filter(
-                  each ->
-                      view.contains(each.getKey())
-                          && each.getValue().counts()
-                          && each.getValue().missing().contains(id))
+              .filter(each ->
+                  view.contains(each.getKey())
+                      && each.getValue().counts()
+                      && each.getValue().missing().contains(id))
               .count();
       if (own != null && !own.counts()) {
         unfit.put(id, own.codes());

@@ -297,13 +297,12 @@ public final class GroupSession implements AutoCloseable {
             "nothing was changed: the new view would have no quorum without "
                 + unfit.entrySet().stream()
                     .filter(each -> next.contains(each.getKey()))
-                    .map(
-                        each ->
-                            "replica "
-                                + each.getKey()
-                                + " ("
-                                + String.join(", ", each.getValue())
-                                + ")")
+                    .map(each ->
+                        "replica "
+                            + each.getKey()
+                            + " ("
+                            + String.join(", ", each.getValue())
+                            + ")")
                     .collect(Collectors.joining(" and "))
                 + ". See 'lockstep status'");
       }

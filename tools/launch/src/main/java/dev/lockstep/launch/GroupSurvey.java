@@ -59,10 +59,9 @@ public record GroupSurvey(View view, SortedMap<Integer, ObjectNode> statuses) {
   /** Whether more members than may fail report one of these conditions. */
   public boolean isShared(Set<String> codes) {
     return members()
-            .filter(
-                id ->
-                    status(id).path("conditions").findValuesAsText("code").stream()
-                        .anyMatch(codes::contains))
+            .filter(id ->
+                status(id).path("conditions").findValuesAsText("code").stream()
+                    .anyMatch(codes::contains))
             .count()
         > view.faults();
   }
@@ -81,10 +80,9 @@ public record GroupSurvey(View view, SortedMap<Integer, ObjectNode> statuses) {
   /** Whether both run under one leader. */
   private boolean follow(JsonNode one, JsonNode other) {
     return Stream.of(one, other)
-            .allMatch(
-                each ->
-                    each.path("state").asText().equals("running")
-                        && each.path("view").asInt() == view.id())
+            .allMatch(each ->
+                each.path("state").asText().equals("running")
+                    && each.path("view").asInt() == view.id())
         && Stream.of("regency", "leader")
             .allMatch(key -> one.path(key).asLong() == other.path(key).asLong());
   }

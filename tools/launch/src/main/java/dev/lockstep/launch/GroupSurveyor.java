@@ -56,9 +56,8 @@ public final class GroupSurveyor implements AutoCloseable {
   /** One replica's own word. Empty if it is silent for a few seconds. */
   public CompletableFuture<Optional<ObjectNode>> status(int id, View view) {
     return ask(id, StatusQuery.QUESTION)
-        .handle(
-            (answer, failure) ->
-                failure == null ? RemoteStatus.read(id, view, answer) : Optional.empty());
+        .handle((answer, failure) ->
+            failure == null ? RemoteStatus.read(id, view, answer) : Optional.empty());
   }
 
   private CompletableFuture<byte[]> ask(int id, Bytes question) {

@@ -49,11 +49,10 @@ public final class ReplicaProcesses {
     }
     boolean isQuorum = Quorum.isFormed(cluster.view(), active);
     return replicas.stream()
-        .map(
-            replica ->
-                active.contains(replica.settings().id())
-                    ? spec(replica, commands.apply(replica), isQuorum)
-                    : existing(replica))
+        .map(replica ->
+            active.contains(replica.settings().id())
+                ? spec(replica, commands.apply(replica), isQuorum)
+                : existing(replica))
         .toList();
   }
 

@@ -54,13 +54,12 @@ public final class SwitchOutcome {
   private static List<VersionsQuery> ask(GroupSession group, View view) {
     List<CompletableFuture<byte[]>> answers =
         GroupSession.ids(view.members()).stream()
-            .map(
-                id ->
-                    group
-                        .proxy()
-                        .askOne(id, VersionsQuery.QUESTION.array())
-                        .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
-                        .exceptionally(failure -> new byte[0]))
+            .map(id ->
+                group
+                    .proxy()
+                    .askOne(id, VersionsQuery.QUESTION.array())
+                    .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+                    .exceptionally(failure -> new byte[0]))
             .toList();
     return answers.stream().flatMap(each -> VersionsQuery.decode(each.join()).stream()).toList();
   }

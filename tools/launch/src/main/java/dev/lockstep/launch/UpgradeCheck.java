@@ -34,11 +34,10 @@ final class UpgradeCheck {
     }
     answers
         .values()
-        .removeIf(
-            answer ->
-                VersionsQuery.decode(answer.exceptionally(failure -> new byte[0]).join())
-                    .filter(each -> change.isKnownUpTo(each.newestRules()))
-                    .isPresent());
+        .removeIf(answer ->
+            VersionsQuery.decode(answer.exceptionally(failure -> new byte[0]).join())
+                .filter(each -> change.isKnownUpTo(each.newestRules()))
+                .isPresent());
     if (!answers.isEmpty()) {
       throw new GroupException(
           "nothing was changed: replicas "

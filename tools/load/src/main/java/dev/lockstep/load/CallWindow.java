@@ -43,15 +43,14 @@ public final class CallWindow {
 
   private void start(Supplier<CompletableFuture<?>> call) {
     call.get()
-        .whenComplete(
-            (result, failed) -> {
-              if (failed == null) {
-                completed.incrementAndGet();
-              } else {
-                failure = failed;
-              }
-              room.release();
-            });
+        .whenComplete((result, failed) -> {
+          if (failed == null) {
+            completed.incrementAndGet();
+          } else {
+            failure = failed;
+          }
+          room.release();
+        });
   }
 
   public long completed() {

@@ -61,20 +61,18 @@ public final class Comparison {
     long most = plan.mostSeconds(stage) + SLACK_SECONDS;
     try (LoadProcess process = new LoadProcess(stage, plan, peersClassPath, most)) {
       lastWords =
-          process.follow(
-              report -> {
-                if (report.vital() != null) {
-                  results.add(round, stage.side(), report.vital(), report.value());
-                  return;
-                }
-                if (report.figure() == null) {
-                  reported.set(report.failure());
-                  return;
-                }
-                results.add(
-                    round, stage.side(), stage.loads().get(figures.size()), report.figure());
-                figures.add(report.figure());
-              });
+          process.follow(report -> {
+            if (report.vital() != null) {
+              results.add(round, stage.side(), report.vital(), report.value());
+              return;
+            }
+            if (report.figure() == null) {
+              reported.set(report.failure());
+              return;
+            }
+            results.add(round, stage.side(), stage.loads().get(figures.size()), report.figure());
+            figures.add(report.figure());
+          });
     }
     left -= plan.seconds(stage);
     String outcome =

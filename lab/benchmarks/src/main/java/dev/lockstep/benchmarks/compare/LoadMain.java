@@ -96,12 +96,11 @@ final class LoadMain {
   private static void run(Order order) throws Exception {
     Load widest = widest(order.loads);
     ScheduledExecutorService timer =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, "timer");
-              thread.setDaemon(true);
-              return thread;
-            });
+        Executors.newSingleThreadScheduledExecutor(task -> {
+          Thread thread = new Thread(task, "timer");
+          thread.setDaemon(true);
+          return thread;
+        });
     try (Group group =
         Sides.isLockstep(order.side)
             ? new LockstepGroup(order.side, widest)

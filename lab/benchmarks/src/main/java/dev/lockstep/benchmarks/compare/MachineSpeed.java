@@ -76,11 +76,10 @@ public record MachineSpeed(double echoMicros, double syncMicros, double stolen) 
         socket.setTcpNoDelay(true);
         DataInputStream in = new DataInputStream(socket.getInputStream());
         byte[] message = new byte[ECHO_BYTES];
-        return micros(
-            () -> {
-              socket.getOutputStream().write(message);
-              in.readFully(message);
-            });
+        return micros(() -> {
+          socket.getOutputStream().write(message);
+          in.readFully(message);
+        });
       }
     }
   }
@@ -124,11 +123,10 @@ public record MachineSpeed(double echoMicros, double syncMicros, double stolen) 
     Path file = Files.createTempFile("lockstep-compare-", ".sync");
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       ByteBuffer block = ByteBuffer.allocateDirect(WRITE_BYTES);
-      return micros(
-          () -> {
-            channel.write(block.rewind());
-            channel.force(false);
-          });
+      return micros(() -> {
+        channel.write(block.rewind());
+        channel.force(false);
+      });
     } finally {
       Files.delete(file);
     }

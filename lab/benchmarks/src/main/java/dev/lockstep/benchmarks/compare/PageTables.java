@@ -32,11 +32,10 @@ final class PageTables {
 
   private static boolean hasRival(Results.Cell cell, List<Results.Cell> cells) {
     return cells.stream()
-        .anyMatch(
-            other ->
-                other.load().equals(cell.load())
-                    && other.side().synced() == cell.side().synced()
-                    && !other.side().equals(cell.side()));
+        .anyMatch(other ->
+            other.load().equals(cell.load())
+                && other.side().synced() == cell.side().synced()
+                && !other.side().equals(cell.side()));
   }
 
   /** Markdown sections. A table without rows is left out. */
@@ -50,10 +49,8 @@ final class PageTables {
     // The bare pattern's figures serve 'compare --against', which reads them from the baseline.
     List<Results.Cell> others =
         results.cells().stream()
-            .filter(
-                cell ->
-                    !compared.contains(cell)
-                        && !cell.side().equals(Sides.floor(cell.side().faults())))
+            .filter(cell ->
+                !compared.contains(cell) && !cell.side().equals(Sides.floor(cell.side().faults())))
             .toList();
     if (!others.isEmpty()) {
       section(text, "Other configurations", list(others));

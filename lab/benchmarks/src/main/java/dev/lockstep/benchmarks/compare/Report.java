@@ -45,29 +45,26 @@ public final class Report {
   public String toText() {
     StringBuilder text = new StringBuilder("\n").append(machine()).append('\n');
     tables()
-        .forEach(
-            (title, rows) -> {
-              text.append('\n').append(title).append('\n');
-              for (List<String> row : rows) {
-                text.append("  ");
-                for (int i = 0; i < row.size(); i++) {
-                  int column = i;
-                  int width =
-                      rows.stream().mapToInt(each -> each.get(column).length()).max().orElse(0);
-                  text.append(
-                      String.format(i == 0 ? "%-" + width + "s" : "  %" + width + "s", row.get(i)));
-                }
-                text.append('\n');
-              }
-            });
+        .forEach((title, rows) -> {
+          text.append('\n').append(title).append('\n');
+          for (List<String> row : rows) {
+            text.append("  ");
+            for (int i = 0; i < row.size(); i++) {
+              int column = i;
+              int width = rows.stream().mapToInt(each -> each.get(column).length()).max().orElse(0);
+              text.append(
+                  String.format(i == 0 ? "%-" + width + "s" : "  %" + width + "s", row.get(i)));
+            }
+            text.append('\n');
+          }
+        });
     results
         .failures()
-        .forEach(
-            (side, why) ->
-                text.append("\nNot measured as planned: ")
-                    .append(side.name())
-                    .append(", ")
-                    .append(why));
+        .forEach((side, why) ->
+            text.append("\nNot measured as planned: ")
+                .append(side.name())
+                .append(", ")
+                .append(why));
     return text.append('\n').toString();
   }
 
@@ -191,13 +188,12 @@ public final class Report {
     }
     results
         .failures()
-        .forEach(
-            (side, why) ->
-                text.append("\nNot measured as planned: ")
-                    .append(side.name())
-                    .append(", ")
-                    .append(why)
-                    .append('\n'));
+        .forEach((side, why) ->
+            text.append("\nNot measured as planned: ")
+                .append(side.name())
+                .append(", ")
+                .append(why)
+                .append('\n'));
     return text.toString();
   }
 
@@ -241,13 +237,12 @@ public final class Report {
                     Integer.toString(load.calls())));
       }
     }
-    lines.forEach(
-        (side, points) -> {
-          if (side.faults() == 1 && !side.equals(Sides.lockstepLocal())) {
-            points.sort((one, other) -> Integer.compare(calls(one), calls(other)));
-            plot.add(side.name(), systems().indexOf(side.system()), side.synced(), points);
-          }
-        });
+    lines.forEach((side, points) -> {
+      if (side.faults() == 1 && !side.equals(Sides.lockstepLocal())) {
+        points.sort((one, other) -> Integer.compare(calls(one), calls(other)));
+        plot.add(side.name(), systems().indexOf(side.system()), side.synced(), points);
+      }
+    });
     return plot.toSvg();
   }
 

@@ -95,22 +95,20 @@ public final class Results {
   Optional<Spread> ofFloor(Cell cell) {
     Map<Integer, Figure> floor =
         cells.entrySet().stream()
-            .filter(
-                each ->
-                    each.getKey().side.equals(Sides.floor(cell.side.faults()))
-                        && each.getKey().load.equals(cell.load))
+            .filter(each ->
+                each.getKey().side.equals(Sides.floor(cell.side.faults()))
+                    && each.getKey().load.equals(cell.load))
             .map(Map.Entry::getValue)
             .findFirst()
             .orElse(Map.of());
     List<Double> parts = new ArrayList<>();
     cells
         .get(cell)
-        .forEach(
-            (round, figure) -> {
-              if (floor.containsKey(round) && floor.get(round).throughput() > 0) {
-                parts.add(figure.throughput() / floor.get(round).throughput());
-              }
-            });
+        .forEach((round, figure) -> {
+          if (floor.containsKey(round) && floor.get(round).throughput() > 0) {
+            parts.add(figure.throughput() / floor.get(round).throughput());
+          }
+        });
     return parts.isEmpty() ? Optional.empty() : Optional.of(Spread.of(parts));
   }
 
@@ -121,9 +119,8 @@ public final class Results {
   /** By the number of threads. */
   Map<Integer, Spread> signatureSpeeds(ToDoubleFunction<SignatureSpeed> of) {
     Map<Integer, Spread> speeds = new TreeMap<>();
-    signatures.forEach(
-        (threads, each) ->
-            speeds.put(threads, Spread.of(each.stream().map(of::applyAsDouble).toList())));
+    signatures.forEach((threads, each) ->
+        speeds.put(threads, Spread.of(each.stream().map(of::applyAsDouble).toList())));
     return speeds;
   }
 
@@ -153,14 +150,13 @@ public final class Results {
     map.put("failures", why);
     List<Object> speeds = new ArrayList<>();
     signatureSpeeds(SignatureSpeed::signs)
-        .forEach(
-            (threads, signs) -> {
-              Map<String, Object> speed = new LinkedHashMap<>();
-              speed.put("threads", threads);
-              speed.put("signs", signs.toMap());
-              speed.put("verifies", signatureSpeeds(SignatureSpeed::verifies).get(threads).toMap());
-              speeds.add(speed);
-            });
+        .forEach((threads, signs) -> {
+          Map<String, Object> speed = new LinkedHashMap<>();
+          speed.put("threads", threads);
+          speed.put("signs", signs.toMap());
+          speed.put("verifies", signatureSpeeds(SignatureSpeed::verifies).get(threads).toMap());
+          speeds.add(speed);
+        });
     map.put("p256_signatures", speeds);
     return map;
   }

@@ -67,17 +67,15 @@ public final class Link implements Contestant.Connection {
       return send(operation);
     }
     CompletableFuture<byte[]> result = new CompletableFuture<>();
-    loop.execute(
-        () ->
-            send(operation)
-                .whenComplete(
-                    (reply, failure) -> {
-                      if (failure == null) {
-                        result.complete(reply);
-                      } else {
-                        result.completeExceptionally(failure);
-                      }
-                    }));
+    loop.execute(() ->
+        send(operation)
+            .whenComplete((reply, failure) -> {
+              if (failure == null) {
+                result.complete(reply);
+              } else {
+                result.completeExceptionally(failure);
+              }
+            }));
     return result;
   }
 

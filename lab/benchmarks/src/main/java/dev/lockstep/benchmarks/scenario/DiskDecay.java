@@ -133,10 +133,8 @@ final class DiskDecay {
     List<Path> shared =
         new ArrayList<>(
             files(data(0).resolve("pieces"), "\\w+").stream().map(data(0)::relativize).toList());
-    shared.removeIf(
-        piece ->
-            IntStream.range(0, cluster.size())
-                .anyMatch(id -> !Files.exists(data(id).resolve(piece))));
+    shared.removeIf(piece ->
+        IntStream.range(0, cluster.size()).anyMatch(id -> !Files.exists(data(id).resolve(piece))));
     for (int i = 0; i < VICTIMS && !shared.isEmpty(); i++) {
       Path piece = shared.remove(random.nextInt(shared.size()));
       int keeper = keeper();

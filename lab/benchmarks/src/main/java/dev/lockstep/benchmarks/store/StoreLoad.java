@@ -44,12 +44,11 @@ public final class StoreLoad {
   private static CompletableFuture<?> check(KeyValueStore store, long number) {
     return store
         .getAsync(key(number))
-        .thenAccept(
-            found -> {
-              if (found.isEmpty() || !Arrays.equals(found.get().value(), value(number))) {
-                throw new IllegalStateException("key " + number + " has lost its value");
-              }
-            });
+        .thenAccept(found -> {
+          if (found.isEmpty() || !Arrays.equals(found.get().value(), value(number))) {
+            throw new IllegalStateException("key " + number + " has lost its value");
+          }
+        });
   }
 
   /** Runs one action. */

@@ -191,12 +191,11 @@ final class CompareCommand implements Callable<Integer> {
                 + ", and none");
       }
     }
-    payloads.forEach(
-        bytes -> {
-          if (bytes != 0 && (bytes < 4 || bytes > 1 << 20)) {
-            throw bad("--payload is " + bytes + " but must be 0, or 4 to " + (1 << 20));
-          }
-        });
+    payloads.forEach(bytes -> {
+      if (bytes != 0 && (bytes < 4 || bytes > 1 << 20)) {
+        throw bad("--payload is " + bytes + " but must be 0, or 4 to " + (1 << 20));
+      }
+    });
     clients.forEach(count -> range("--clients", count, 2000));
     inFlight.forEach(count -> range("--in-flight", count, 4096));
     range("--rounds", rounds, 100);

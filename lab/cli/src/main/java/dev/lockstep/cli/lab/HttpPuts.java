@@ -66,15 +66,14 @@ final class HttpPuts implements AutoCloseable {
   CompletableFuture<Boolean> put() {
     CompletableFuture<Boolean> call = new CompletableFuture<>();
     Future<Channel> acquired = pool.acquire();
-    acquired.addListener(
-        done -> {
-          if (done.isSuccess()) {
-            acquired.getNow().attr(CALL).set(call);
-            acquired.getNow().writeAndFlush(request.retainedDuplicate());
-          } else {
-            call.completeExceptionally(done.cause());
-          }
-        });
+    acquired.addListener(done -> {
+      if (done.isSuccess()) {
+        acquired.getNow().attr(CALL).set(call);
+        acquired.getNow().writeAndFlush(request.retainedDuplicate());
+      } else {
+        call.completeExceptionally(done.cause());
+      }
+    });
     return call;
   }
 

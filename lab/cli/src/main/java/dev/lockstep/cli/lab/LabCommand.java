@@ -215,11 +215,10 @@ final class LabCommand implements Callable<Integer> {
       throw bad("--slow-down names one site");
     }
     return slowdowns.entrySet().stream()
-        .map(
-            each ->
-                new Slowdown(
-                    MatrixFile.positions(spec, geography.matrix(), List.of(each.getKey())).get(0),
-                    1_000 * within("--slow-down", each.getValue(), 0, 5_000)))
+        .map(each ->
+            new Slowdown(
+                MatrixFile.positions(spec, geography.matrix(), List.of(each.getKey())).get(0),
+                1_000 * within("--slow-down", each.getValue(), 0, 5_000)))
         .findAny()
         .orElse(Slowdown.NONE);
   }

@@ -26,21 +26,19 @@ record LabReport(View view, Geography geography, LabResult result) {
     int width =
         Math.max(7, geography.matrix().sites().stream().mapToInt(String::length).max().orElse(0));
     kinds()
-        .forEach(
-            (kind, latencies) -> {
-              out.printf(
-                  "%n%-" + width + "s  %9s  %9s  %7s%n", kind, "median ms", "p90 ms", "calls");
-              for (int client = 0; client < latencies.size(); client++) {
-                Latencies each = latencies.get(client);
-                out.printf(
-                    Locale.ROOT,
-                    "%-" + width + "s  %9.1f  %9.1f  %7d%n",
-                    clientSites().get(client),
-                    each.median(),
-                    each.p90(),
-                    each.calls());
-              }
-            });
+        .forEach((kind, latencies) -> {
+          out.printf("%n%-" + width + "s  %9s  %9s  %7s%n", kind, "median ms", "p90 ms", "calls");
+          for (int client = 0; client < latencies.size(); client++) {
+            Latencies each = latencies.get(client);
+            out.printf(
+                Locale.ROOT,
+                "%-" + width + "s  %9.1f  %9.1f  %7d%n",
+                clientSites().get(client),
+                each.median(),
+                each.p90(),
+                each.calls());
+          }
+        });
     out.printf(
         "%nreplica  %-" + width + "s  %6s  %15s  %11s%n",
         "site",
@@ -78,13 +76,12 @@ record LabReport(View view, Geography geography, LabResult result) {
     all.put("faults", view.faults());
     all.put("leader", view.leader(0));
     kinds()
-        .forEach(
-            (kind, latencies) ->
-                all.put(
-                    kind,
-                    IntStream.range(0, latencies.size())
-                        .mapToObj(client -> toMap(client, latencies.get(client)))
-                        .toList()));
+        .forEach((kind, latencies) ->
+            all.put(
+                kind,
+                IntStream.range(0, latencies.size())
+                    .mapToObj(client -> toMap(client, latencies.get(client)))
+                    .toList()));
     all.put("replicas", view.members().stream().map(this::toMap).toList());
     all.put("failed", result.failed());
     all.put("ordered_reads", result.orderedReads());
@@ -124,11 +121,10 @@ record LabReport(View view, Geography geography, LabResult result) {
   String toSvg() {
     BarChart chart = new BarChart(title(), "latency, ms", clientSites());
     kinds()
-        .forEach(
-            (kind, latencies) -> {
-              chart.add(kind + ", median", latencies.stream().map(Latencies::median).toList());
-              chart.add(kind + ", p90", latencies.stream().map(Latencies::p90).toList());
-            });
+        .forEach((kind, latencies) -> {
+          chart.add(kind + ", median", latencies.stream().map(Latencies::median).toList());
+          chart.add(kind + ", p90", latencies.stream().map(Latencies::p90).toList());
+        });
     return chart.toSvg();
   }
 
@@ -145,10 +141,9 @@ record LabReport(View view, Geography geography, LabResult result) {
         false,
         IntStream.range(0, periods.size())
             .filter(period -> periods.get(period).calls() > 0)
-            .mapToObj(
-                period ->
-                    new LinePlot.Point(
-                        (period + 0.5) * LabResult.PERIOD_SECONDS, periods.get(period).mean(), ""))
+            .mapToObj(period ->
+                new LinePlot.Point(
+                    (period + 0.5) * LabResult.PERIOD_SECONDS, periods.get(period).mean(), ""))
             .toList());
     return plot.toSvg();
   }

@@ -130,14 +130,13 @@ final class OverloadRun {
     return store
         .putAsync(new byte[] {'k'}, value)
         .thenApply(version -> true)
-        .exceptionally(
-            failure -> {
-              if (failure.getCause() instanceof InvocationException call
-                  && call.outcome() == InvocationException.Outcome.BUSY) {
-                return false;
-              }
-              throw new CompletionException(failure);
-            });
+        .exceptionally(failure -> {
+          if (failure.getCause() instanceof InvocationException call
+              && call.outcome() == InvocationException.Outcome.BUSY) {
+            return false;
+          }
+          throw new CompletionException(failure);
+        });
   }
 
   private void measure(

@@ -82,16 +82,15 @@ final class PlanCommand implements Callable<Integer> {
     int heavy = Weights.heavyCount(equal.mode(), equal.size(), equal.faults());
     return Stream.of(equal, GroupShape.withHeavy(equal, equal.leaderOrder().subList(0, heavy)))
         .distinct()
-        .map(
-            view ->
-                new Plan(
+        .map(view ->
+            new Plan(
+                view,
+                Placement.best(
                     view,
-                    Placement.best(
-                        view,
-                        geography.matrix(),
-                        geography.replicaSites(),
-                        geography.clientSites(),
-                        Set.of())))
+                    geography.matrix(),
+                    geography.replicaSites(),
+                    geography.clientSites(),
+                    Set.of())))
         .min(Comparator.comparingLong(plan -> plan.placement().meanMicros()))
         .map(PlanCommand::inLeaderOrder)
         .orElseThrow();

@@ -246,12 +246,8 @@ final class SimCommand implements Callable<Integer> {
     return Mutants.all().stream()
         .filter(each -> each.name().equals(mutantName))
         .findFirst()
-        .orElseThrow(
-            () ->
-                bad(
-                    "there is no mutant named "
-                        + mutantName
-                        + "; 'lockstep sim --list' names all"));
+        .orElseThrow(() ->
+            bad("there is no mutant named " + mutantName + "; 'lockstep sim --list' names all"));
   }
 
   // ---- many runs ----------------------------------------------------------------------------

@@ -153,12 +153,11 @@ final class TortureCommand implements Callable<Integer> {
             withLiar,
             Torture.Form.STORE_ON_DISK,
             store == StoreKind.DISK)
-        .forEach(
-            (form, chosen) -> {
-              if (chosen) {
-                forms.add(form);
-              }
-            });
+        .forEach((form, chosen) -> {
+          if (chosen) {
+            forms.add(form);
+          }
+        });
     return forms;
   }
 
@@ -192,9 +191,8 @@ final class TortureCommand implements Callable<Integer> {
     for (Torture.Round round : played) {
       round
           .problem()
-          .ifPresent(
-              problem ->
-                  problems.add("round " + round.round() + ", " + round.damage() + ": " + problem));
+          .ifPresent(problem ->
+              problems.add("round " + round.round() + ", " + round.damage() + ": " + problem));
     }
     summary.put("problems", problems);
     if (!well) {

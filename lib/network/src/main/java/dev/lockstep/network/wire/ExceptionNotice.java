@@ -45,13 +45,12 @@ public record ExceptionNotice(Digest request, Map<Integer, String> thrown) {
   public byte[] encode() {
     Map<String, BitSet> commands = new LinkedHashMap<>();
     new TreeMap<>(thrown)
-        .forEach(
-            (index, name) -> {
-              boolean fits =
-                  commands.containsKey(name)
-                      || (commands.size() < MAX_CLASSES - 1 && NAME.matcher(name).matches());
-              commands.computeIfAbsent(fits ? name : OTHER, any -> new BitSet()).set(index);
-            });
+        .forEach((index, name) -> {
+          boolean fits =
+              commands.containsKey(name)
+                  || (commands.size() < MAX_CLASSES - 1 && NAME.matcher(name).matches());
+          commands.computeIfAbsent(fits ? name : OTHER, any -> new BitSet()).set(index);
+        });
     Encoder out = new Encoder(128).u8(MARK & 0xff).digest(request);
     commands.forEach(
         (name, bits) -> out.label(name).raw(Arrays.copyOf(bits.toByteArray(), BITMAP_BYTES)));

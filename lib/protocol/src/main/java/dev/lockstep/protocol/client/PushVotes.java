@@ -111,14 +111,13 @@ final class PushVotes {
   List<Message.Push> enter(View next) {
     Map<Integer, OpenVotes> kept = new TreeMap<>();
     List<Message.Push> candidates = new ArrayList<>();
-    open.forEach(
-        (replica, votes) -> {
-          int voter = rule.voterIn(next, quorums.view(), replica);
-          if (voter >= 0) {
-            kept.put(voter, votes);
-            candidates.addAll(votes.pushes.values());
-          }
-        });
+    open.forEach((replica, votes) -> {
+      int voter = rule.voterIn(next, quorums.view(), replica);
+      if (voter >= 0) {
+        kept.put(voter, votes);
+        candidates.addAll(votes.pushes.values());
+      }
+    });
     open = kept;
     quorums = new QuorumSystem(next, rule);
     candidates.sort(IN_ORDER);
@@ -134,13 +133,12 @@ final class PushVotes {
   /** Closes the place if enough members have sent this payload for it. */
   private boolean accept(Place place, Bytes payload) {
     VoteSet agreeing = quorums.none();
-    open.forEach(
-        (replica, votes) -> {
-          Message.Push vote = votes.pushes.get(place);
-          if (vote != null && vote.payload().equals(payload)) {
-            agreeing.add(replica);
-          }
-        });
+    open.forEach((replica, votes) -> {
+      Message.Push vote = votes.pushes.get(place);
+      if (vote != null && vote.payload().equals(payload)) {
+        agreeing.add(replica);
+      }
+    });
     if (!agreeing.hasOneCorrect()) {
       return false;
     }

@@ -98,10 +98,8 @@ public final class Tuning {
 
   private long complaints(int member) {
     return reports.stream()
-        .filter(
-            report ->
-                (report.objections() >>> member & 1) != 0
-                    || report.roundTripMicros().get(member) < 0)
+        .filter(report ->
+            (report.objections() >>> member & 1) != 0 || report.roundTripMicros().get(member) < 0)
         .count();
   }
 

@@ -107,11 +107,10 @@ abstract class AllFacts {
             timing.timeoutDoublings());
     clocks = new Clocks(genesis, views, clock, timeouts, work, rules.progress());
     sessions = new Sessions(view.limits(), rules.delivery());
-    sessions.refuse(
-        (client, instance) -> {
-          Set<Bytes> revoked = views.revoked(instance);
-          return !revoked.isEmpty() && revoked.contains(client.bytes());
-        });
+    sessions.refuse((client, instance) -> {
+      Set<Bytes> revoked = views.revoked(instance);
+      return !revoked.isEmpty() && revoked.contains(client.bytes());
+    });
     sessions.time().follow(views::at);
     deadline = new ServiceDeadline(clock, sessions.time());
     held = new ReplyCache(view.limits());

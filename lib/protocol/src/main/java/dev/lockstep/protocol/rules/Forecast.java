@@ -51,11 +51,10 @@ public final class Forecast {
     long proposed = isSilent(leader) ? NEVER : matrix.oneWayMicros(client, sites[leader]);
     // A voter needs the proposal, and the request from the client itself.
     long[] ready =
-        each(
-            site ->
-                Math.max(
-                    proposed + matrix.oneWayMicros(sites[leader], site),
-                    matrix.oneWayMicros(client, site)));
+        each(site ->
+            Math.max(
+                proposed + matrix.oneWayMicros(sites[leader], site),
+                matrix.oneWayMicros(client, site)));
     long[] locked =
         quorums.view().byzantine()
             ? each(site -> gathered(ready, site, quorums::isVoteQuorum))

@@ -131,12 +131,11 @@ public record Placement(List<Integer> sites, List<Integer> leaderOrder, long mea
     /** A large group tries only the leaders that an exchange of two members concerns. */
     private Trial withBestLeader(List<Integer> sites, int leader, int one, int other) {
       return positions()
-          .filter(
-              each ->
-                  view.size() <= SMALL_GROUP
-                      || each == leader
-                      || (leader == one && each == other)
-                      || (leader == other && each == one))
+          .filter(each ->
+              view.size() <= SMALL_GROUP
+                  || each == leader
+                  || (leader == one && each == other)
+                  || (leader == other && each == one))
           .mapToObj(each -> trial(sites, each))
           .reduce(Search::better)
           .orElseThrow();

@@ -163,10 +163,9 @@ public record AccessRule(String subject, List<String> rights, Bytes prefix, List
     return new Bytes(
         ESCAPE
             .matcher(new String(text.getBytes(UTF_8), ISO_8859_1))
-            .replaceAll(
-                found ->
-                    Matcher.quoteReplacement(
-                        String.valueOf((char) HexFormat.fromHexDigits(found.group(1)))))
+            .replaceAll(found ->
+                Matcher.quoteReplacement(
+                    String.valueOf((char) HexFormat.fromHexDigits(found.group(1)))))
             .getBytes(ISO_8859_1));
   }
 

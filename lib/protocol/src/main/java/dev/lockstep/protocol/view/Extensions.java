@@ -145,11 +145,10 @@ public record Extensions(Map<Key, Integer> values) {
   /** A view's list without the extensions. */
   static List<Bytes> identities(List<Bytes> entries) {
     return entries.stream()
-        .filter(
-            each ->
-                !each.equals(SECOND_RULES)
-                    && Stream.of(Key.values()).noneMatch(key -> key.owns(each))
-                    && Stream.of(Attachment.values()).noneMatch(key -> key.owns(each)))
+        .filter(each ->
+            !each.equals(SECOND_RULES)
+                && Stream.of(Key.values()).noneMatch(key -> key.owns(each))
+                && Stream.of(Attachment.values()).noneMatch(key -> key.owns(each)))
         .toList();
   }
 

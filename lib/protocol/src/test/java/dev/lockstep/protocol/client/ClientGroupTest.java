@@ -277,10 +277,9 @@ class ClientGroupTest {
       order.add(new Ordered(effects, outputs, executed.size()));
       references.forEach(reference -> pool.remove(reference.digest()));
       pool.values()
-          .removeIf(
-              request ->
-                  sessions.standing(request) != Standing.NEXT
-                      && sessions.standing(request) != Standing.LATER);
+          .removeIf(request ->
+              sessions.standing(request) != Standing.NEXT
+                  && sessions.standing(request) != Standing.LATER);
     }
 
     private void execute(int replica) {

@@ -202,10 +202,8 @@ class ClientTest {
     void digestMustBeThatOfTheOutcome() {
       Request request = invoked(1);
       Digest digest = ResultDigest.of(Outcome.EXECUTED, Bytes.EMPTY);
-      ALL.forEach(
-          replica ->
-              harness.client.onReply(
-                  replica, reply(request, 0, Outcome.EXPIRED, digest, Bytes.EMPTY)));
+      ALL.forEach(replica ->
+          harness.client.onReply(replica, reply(request, 0, Outcome.EXPIRED, digest, Bytes.EMPTY)));
       assertThat(harness.results).isEmpty();
       assertThat(harness.ignored).containsOnly(Ignored.MALFORMED);
     }
@@ -240,10 +238,8 @@ class ClientTest {
       Request request = invoked(1);
       Digest digest = ResultDigest.of(Outcome.EXECUTED, bytes("x"));
       assertThat(harness.client.otherViewSeen()).isEqualTo(-1);
-      ALL.forEach(
-          replica ->
-              harness.client.onReply(
-                  replica, reply(request, 1, Outcome.EXECUTED, digest, bytes("x"))));
+      ALL.forEach(replica ->
+          harness.client.onReply(replica, reply(request, 1, Outcome.EXECUTED, digest, bytes("x"))));
       assertThat(harness.results).isEmpty();
       assertThat(harness.ignored).containsOnly(Ignored.OTHER_VIEW);
       assertThat(harness.client.otherViewSeen()).isEqualTo(1);
@@ -724,10 +720,8 @@ class ClientTest {
       harness.read(1);
       Request read = harness.request();
       Digest digest = ResultDigest.of(Outcome.EXECUTED, bytes("x"));
-      ALL.forEach(
-          replica ->
-              harness.client.onReply(
-                  replica, reply(read, 1, Outcome.EXECUTED, digest, bytes("x"))));
+      ALL.forEach(replica ->
+          harness.client.onReply(replica, reply(read, 1, Outcome.EXECUTED, digest, bytes("x"))));
       assertThat(harness.results).isEmpty();
       assertThat(harness.sent).isEmpty();
     }

@@ -35,10 +35,8 @@ class RefusedCopyTest {
     harness.invoke(1);
     Request request = harness.request();
     List.of(0, 1, 2)
-        .forEach(
-            replica ->
-                harness.client.onReply(
-                    replica, FullDisk.reply(harness.client.view().id(), request)));
+        .forEach(replica ->
+            harness.client.onReply(replica, FullDisk.reply(harness.client.view().id(), request)));
     assertThat(harness.results).isEmpty();
 
     harness.answerOpen(new OpenedResult(77, request.sequence() - (wasExecuted ? 0 : 1), List.of()));

@@ -190,10 +190,9 @@ class RequestSenderTest {
     assertThat(signing.sent.stream().map(sent -> sent.request().sequence()).distinct())
         .containsExactly(1L, 3L);
     assertThat(signing.sent)
-        .allSatisfy(
-            sent ->
-                assertThat(sent.request().signature().array())
-                    .isEqualTo(Statements.request(ClientHarness.CLUSTER, sent.request().digest())));
+        .allSatisfy(sent ->
+            assertThat(sent.request().signature().array())
+                .isEqualTo(Statements.request(ClientHarness.CLUSTER, sent.request().digest())));
   }
 
   /** The queue is five times as long as the longest interval. */

@@ -54,25 +54,24 @@ class RealCryptoTest {
   @TestFactory
   Stream<DynamicTest> validForTheStatementAndItsSignerOnly() {
     return statements().entrySet().stream()
-        .map(
-            entry ->
-                DynamicTest.dynamicTest(
-                    entry.getKey(),
-                    () -> {
-                      byte[] statement = entry.getValue();
-                      Bytes byReplica = CRYPTO.replicaSigner(1).sign(statement);
-                      for (int replica = -1; replica <= REPLICAS; replica++) {
-                        assertThat(CRYPTO.replica(replica, statement, byReplica))
-                            .as("signed by 1, checked for %s", replica)
-                            .isEqualTo(replica == 1);
-                      }
-                      assertThat(CRYPTO.client(ALICE, statement, byReplica)).isFalse();
-                      Bytes byAlice = CRYPTO.clientSigner(ALICE).sign(statement);
-                      assertThat(CRYPTO.client(ALICE, statement, byAlice)).isTrue();
-                      assertThat(CRYPTO.client(BOB, statement, byAlice)).isFalse();
-                      assertThat(CRYPTO.client(new ClientId(9, 9), statement, byAlice)).isFalse();
-                      assertThat(CRYPTO.replica(1, statement, byAlice)).isFalse();
-                    }));
+        .map(entry ->
+            DynamicTest.dynamicTest(
+                entry.getKey(),
+                () -> {
+                  byte[] statement = entry.getValue();
+                  Bytes byReplica = CRYPTO.replicaSigner(1).sign(statement);
+                  for (int replica = -1; replica <= REPLICAS; replica++) {
+                    assertThat(CRYPTO.replica(replica, statement, byReplica))
+                        .as("signed by 1, checked for %s", replica)
+                        .isEqualTo(replica == 1);
+                  }
+                  assertThat(CRYPTO.client(ALICE, statement, byReplica)).isFalse();
+                  Bytes byAlice = CRYPTO.clientSigner(ALICE).sign(statement);
+                  assertThat(CRYPTO.client(ALICE, statement, byAlice)).isTrue();
+                  assertThat(CRYPTO.client(BOB, statement, byAlice)).isFalse();
+                  assertThat(CRYPTO.client(new ClientId(9, 9), statement, byAlice)).isFalse();
+                  assertThat(CRYPTO.replica(1, statement, byAlice)).isFalse();
+                }));
   }
 
   /** All pairs: another kind, instance, regency, view, value, sender, cluster, list. */
@@ -81,18 +80,16 @@ class RealCryptoTest {
   Stream<DynamicTest> validForNoOtherStatement() {
     Map<String, byte[]> statements = statements();
     return statements.entrySet().stream()
-        .map(
-            signed ->
-                DynamicTest.dynamicTest(
-                    signed.getKey(),
-                    () -> {
-                      Bytes signature = CRYPTO.replicaSigner(1).sign(signed.getValue());
-                      statements.forEach(
-                          (name, statement) ->
-                              assertThat(CRYPTO.replica(1, statement, signature))
-                                  .as("signature of %s, checked for %s", signed.getKey(), name)
-                                  .isEqualTo(name.equals(signed.getKey())));
-                    }));
+        .map(signed ->
+            DynamicTest.dynamicTest(
+                signed.getKey(),
+                () -> {
+                  Bytes signature = CRYPTO.replicaSigner(1).sign(signed.getValue());
+                  statements.forEach((name, statement) ->
+                      assertThat(CRYPTO.replica(1, statement, signature))
+                          .as("signature of %s, checked for %s", signed.getKey(), name)
+                          .isEqualTo(name.equals(signed.getKey())));
+                }));
   }
 
   /** What keeps kinds apart whatever their fields are; the pairs above happen to differ anyway. */
@@ -100,11 +97,10 @@ class RealCryptoTest {
   void eachKindHasALabelOfItsOwn() {
     Map<String, Set<String>> labels = new HashMap<>();
     statements()
-        .forEach(
-            (name, statement) ->
-                labels
-                    .computeIfAbsent(name.replaceAll(",.*", ""), kind -> new HashSet<>())
-                    .add(new String(statement, 1, statement[0], StandardCharsets.US_ASCII)));
+        .forEach((name, statement) ->
+            labels
+                .computeIfAbsent(name.replaceAll(",.*", ""), kind -> new HashSet<>())
+                .add(new String(statement, 1, statement[0], StandardCharsets.US_ASCII)));
     assertThat(labels.values()).allSatisfy(ofKind -> assertThat(ofKind).hasSize(1));
     assertThat(new HashSet<>(labels.values())).hasSize(5).hasSameSizeAs(labels.keySet());
     assertThat(labels.values()).allSatisfy(of -> assertThat(of).allMatch(RealCryptoTest::isOurs));

@@ -191,9 +191,8 @@ class TuningTest {
       reports.set(liar, reportOf(liar, told));
 
       assertThat(assignments(reports))
-          .noneMatch(
-              request ->
-                  Tuning.refusalOrNull(best, request, VIRGINIA, NOW, any -> true, RULE) == null);
+          .noneMatch(request ->
+              Tuning.refusalOrNull(best, request, VIRGINIA, NOW, any -> true, RULE) == null);
     }
   }
 
@@ -254,9 +253,8 @@ class TuningTest {
           }
           assignments(reports).stream()
               .filter(request -> refusal(BAD, request) == null)
-              .forEach(
-                  each ->
-                      accepted.add(new TuningRequest(each.weights(), each.leader(), List.of())));
+              .forEach(each ->
+                  accepted.add(new TuningRequest(each.weights(), each.leader(), List.of())));
         }
       }
     }

@@ -99,10 +99,9 @@ class AheadOfTheWindowTest {
                 .orElseThrow();
     assertThat(said.testimony().core().open())
         .singleElement()
-        .satisfies(
-            open -> {
-              assertThat(open.instance()).isEqualTo(W + 3);
-              assertThat(open.lock().digest()).isEqualTo(voted.digest());
-            });
+        .satisfies(open -> {
+          assertThat(open.instance()).isEqualTo(W + 3);
+          assertThat(open.lock().digest()).isEqualTo(voted.digest());
+        });
   }
 }

@@ -71,14 +71,13 @@ class LongTransferTest {
   /** What the laggard asked this peer for since the last look. */
   private List<Message.FetchPiece> takeAskedOf(int peer) {
     List<Message.FetchPiece> asked = new ArrayList<>();
-    laggard.sent.removeIf(
-        sent -> {
-          boolean taken = sent.to() == peer && asksForAPiece(sent);
-          if (taken) {
-            asked.add((Message.FetchPiece) sent.message());
-          }
-          return taken;
-        });
+    laggard.sent.removeIf(sent -> {
+      boolean taken = sent.to() == peer && asksForAPiece(sent);
+      if (taken) {
+        asked.add((Message.FetchPiece) sent.message());
+      }
+      return taken;
+    });
     return asked;
   }
 

@@ -278,12 +278,11 @@ class PeerCostsTest {
 
   private static List<Message.Forwarded> forwarded(ReplicaHarness replica) {
     List<Message.Forwarded> forwarded = new ArrayList<>();
-    replica.sent.forEach(
-        sent -> {
-          if (sent.message() instanceof Message.Forwarded one) {
-            forwarded.add(one);
-          }
-        });
+    replica.sent.forEach(sent -> {
+      if (sent.message() instanceof Message.Forwarded one) {
+        forwarded.add(one);
+      }
+    });
     return forwarded;
   }
 

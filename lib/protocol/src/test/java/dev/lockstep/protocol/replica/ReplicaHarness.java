@@ -138,11 +138,10 @@ final class ReplicaHarness implements Actions {
   @Override
   public void signAccept(Message.Accept unsigned, byte[] statement) {
     Bytes signature = crypto.signer(id).sign(statement);
-    answers.add(
-        () ->
-            replica.onAcceptSigned(
-                new Message.Accept(
-                    unsigned.instance(), unsigned.regency(), unsigned.digest(), signature)));
+    answers.add(() ->
+        replica.onAcceptSigned(
+            new Message.Accept(
+                unsigned.instance(), unsigned.regency(), unsigned.digest(), signature)));
   }
 
   /** Checks of ACCEPTs that were asked for. */

@@ -35,14 +35,13 @@ class BatchResultsTest {
     List<Delivery.Command> commands =
         effects.effects().stream()
             .filter(each -> each.verdict() == Verdict.EXECUTE)
-            .map(
-                each ->
-                    new Delivery.Command(
-                        each.index(),
-                        ALICE,
-                        each.session(),
-                        each.reference().sequence(),
-                        batch.get(each.index())))
+            .map(each ->
+                new Delivery.Command(
+                    each.index(),
+                    ALICE,
+                    each.session(),
+                    each.reference().sequence(),
+                    batch.get(each.index())))
             .toList();
     View view =
         View.genesis(View.Mode.CRASH, 1, List.of(1), 0, LIMITS)

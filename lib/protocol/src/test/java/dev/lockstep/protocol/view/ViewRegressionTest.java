@@ -13,13 +13,12 @@ class ViewRegressionTest {
   @Test
   void refusesAnAbsurdNumberOfFaultsWithASentence() {
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                View.genesis(
-                    Mode.BYZANTINE,
-                    1,
-                    List.of(1, 1, 1, 1),
-                    1_431_655_765,
-                    Limits.defaults(RequestAuthentication.SIGNED)));
+        .isThrownBy(() ->
+            View.genesis(
+                Mode.BYZANTINE,
+                1,
+                List.of(1, 1, 1, 1),
+                1_431_655_765,
+                Limits.defaults(RequestAuthentication.SIGNED)));
   }
 }

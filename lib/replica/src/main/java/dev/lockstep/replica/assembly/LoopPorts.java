@@ -188,11 +188,10 @@ public final class LoopPorts implements Actions {
 
   @Override
   public void readDecisions(int requester, long from, long to, int bytes) {
-    reader.execute(
-        () -> {
-          List<Record.Decided> decisions = decisions(from, to, bytes);
-          protocol.loop().execute(() -> protocol.onDecisionsRead(requester, from, decisions));
-        });
+    reader.execute(() -> {
+      List<Record.Decided> decisions = decisions(from, to, bytes);
+      protocol.loop().execute(() -> protocol.onDecisionsRead(requester, from, decisions));
+    });
   }
 
   private List<Record.Decided> decisions(long from, long to, int bytes) {

@@ -223,12 +223,11 @@ public final class OfflineReplica {
   /** Exceptions of the past are no news, but the last one may explain a refusal. */
   private AtomicReference<Runnable> keepLastException(ServiceExecutor executor) {
     AtomicReference<Runnable> explanation = new AtomicReference<>(() -> {});
-    executor.failures.divertTo(
-        (context, thrown) -> {
-          if (!failure.isDone()) {
-            explanation.set(() -> executor.failures.log(context, thrown));
-          }
-        });
+    executor.failures.divertTo((context, thrown) -> {
+      if (!failure.isDone()) {
+        explanation.set(() -> executor.failures.log(context, thrown));
+      }
+    });
     return explanation;
   }
 

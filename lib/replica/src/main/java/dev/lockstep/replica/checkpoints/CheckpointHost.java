@@ -129,21 +129,19 @@ public final class CheckpointHost {
       dropImages(each -> each < instance);
     }
     Manifest manifest = CheckpointHead.manifestOfOwn(checkpoint, store.pieceSize());
-    protocol.execute(
-        () -> {
-          if (provisional ? own.get(instance) == taking : own.remove(instance, taking)) {
-            events.onCheckpointed(checkpoint, manifest);
-          }
-        });
+    protocol.execute(() -> {
+      if (provisional ? own.get(instance) == taking : own.remove(instance, taking)) {
+        events.onCheckpointed(checkpoint, manifest);
+      }
+    });
   }
 
   /** Others get pieces of it. */
   public void read(int requester, long instance, int piece) {
-    reader.execute(
-        () -> {
-          Bytes bytes = pieces.read(instance, piece);
-          protocol.execute(() -> events.onPieceRead(requester, instance, piece, bytes));
-        });
+    reader.execute(() -> {
+      Bytes bytes = pieces.read(instance, piece);
+      protocol.execute(() -> events.onPieceRead(requester, instance, piece, bytes));
+    });
   }
 
   // -------- the state of others

@@ -240,11 +240,10 @@ public final class ClientLane {
             : bundle.stream().map(Outgoing::shortened).toList();
     long bytes = queued.stream().mapToLong(Outgoing::resultBytes).sum();
     queuedBytes.addAndGet(bytes);
-    loop.execute(
-        () -> {
-          write(queued);
-          queuedBytes.addAndGet(-bytes);
-        });
+    loop.execute(() -> {
+      write(queued);
+      queuedBytes.addAndGet(-bytes);
+    });
   }
 
   private void write(List<Outgoing> bundle) {

@@ -304,11 +304,10 @@ public final class DirectQueryServer {
       } else if (!core.inspect().mayAttest(instance)) {
         finish(DirectQuery.Answer.later());
       } else {
-        worker.execute(
-            () -> {
-              byte[] signed = notes.sign(answer.payload());
-              protocol.post(any -> finish(new DirectQuery.Answer(answer.status(), signed)));
-            });
+        worker.execute(() -> {
+          byte[] signed = notes.sign(answer.payload());
+          protocol.post(any -> finish(new DirectQuery.Answer(answer.status(), signed)));
+        });
       }
     }
 

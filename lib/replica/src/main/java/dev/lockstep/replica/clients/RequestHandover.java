@@ -69,13 +69,12 @@ public final class RequestHandover {
   boolean hand(List<Runnable> errands, List<Incoming> bundle, LongSupplier waited) {
     int size = errands.size() + units(bundle);
     boolean tooMany = waiting.addAndGet(size) > WAITING_HIGH;
-    protocol.execute(
-        () -> {
-          report(waited.getAsLong());
-          errands.forEach(Runnable::run);
-          core.onRequests(bundle);
-          waiting.addAndGet(-size);
-        });
+    protocol.execute(() -> {
+      report(waited.getAsLong());
+      errands.forEach(Runnable::run);
+      core.onRequests(bundle);
+      waiting.addAndGet(-size);
+    });
     return tooMany;
   }
 

@@ -117,13 +117,12 @@ public final class SignatureWorker {
 
   /** Ends the thread after what was submitted before, and waits for it. */
   public void end() throws InterruptedException {
-    thread.execute(
-        () -> {
-          boolean hasMore = true;
-          while (hasMore) {
-            hasMore = checkSome();
-          }
-        });
+    thread.execute(() -> {
+      boolean hasMore = true;
+      while (hasMore) {
+        hasMore = checkSome();
+      }
+    });
     environment.await(thread.end(), TimeUnit.SECONDS.toNanos(10));
   }
 }

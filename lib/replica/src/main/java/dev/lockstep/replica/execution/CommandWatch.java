@@ -87,13 +87,9 @@ public final class CommandWatch {
       sampleAtAge = Math.min(2 * age, limitNanos);
       marker.sample(now, age >= limitNanos, stack());
       stuck()
-          .ifPresent(
-              command ->
-                  LOG.error(
-                      "replica {}: {} in {}",
-                      self,
-                      RunningCommand.STUCK,
-                      command.describeWithStack()));
+          .ifPresent(command ->
+              LOG.error(
+                  "replica {}: {} in {}", self, RunningCommand.STUCK, command.describeWithStack()));
     }
   }
 

@@ -724,10 +724,9 @@ public final class ServiceExecutor {
     return ((StoredState) state)
         .store()
         .watches()
-        .watch(
-            () ->
-                ReadExecution.read(
-                    service, read, context, thrown -> failures.onReadException(context, thrown)));
+        .watch(() ->
+            ReadExecution.read(
+                service, read, context, thrown -> failures.onReadException(context, thrown)));
   }
 
   /** Which commands of recent requests threw. */

@@ -85,10 +85,9 @@ public final class ServiceVersions {
 
   private static boolean hasMigration(VersionedService service) {
     return Stream.of(service.getClass().getMethods())
-        .anyMatch(
-            each ->
-                each.getName().equals("onUpgrade")
-                    && each.getDeclaringClass() != VersionedService.class);
+        .anyMatch(each ->
+            each.getName().equals("onUpgrade")
+                && each.getDeclaringClass() != VersionedService.class);
   }
 
   public ServiceRange range() {

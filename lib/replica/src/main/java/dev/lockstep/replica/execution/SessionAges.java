@@ -39,12 +39,9 @@ record SessionAges(List<Mark> marks) {
     List<Mark> next = new ArrayList<>(marks);
     next.add(new Mark(instance, clock));
     // The next mark may come a step and a second later.
-    next.removeIf(
-        mark ->
-            clock - mark.clock
-                > KeyedCommand.DEADLINE_MICROS
-                    - STEP_MICROS
-                    - DeliveryRule.SESSION_TIME_STEP_MICROS);
+    next.removeIf(mark ->
+        clock - mark.clock
+            > KeyedCommand.DEADLINE_MICROS - STEP_MICROS - DeliveryRule.SESSION_TIME_STEP_MICROS);
     return new SessionAges(List.copyOf(next));
   }
 

@@ -99,14 +99,13 @@ public final class Health {
     codes.retainAll(LOGGED);
     conditions.stream()
         .filter(each -> codes.contains(each.code()) && !logged.contains(each.code()))
-        .forEach(
-            each ->
-                LOG.warn(
-                    "replica {}: {}: {}. {}",
-                    self,
-                    Condition.label(each.code()),
-                    each.message(),
-                    each.code().remedy()));
+        .forEach(each ->
+            LOG.warn(
+                "replica {}: {}: {}. {}",
+                self,
+                Condition.label(each.code()),
+                each.message(),
+                each.code().remedy()));
     logged.stream()
         .filter(code -> !codes.contains(code))
         .forEach(code -> LOG.info("replica {}: {} has ended", self, Condition.label(code)));

@@ -67,12 +67,11 @@ final class MemberEvidence {
   Optional<String> fault(Sight now) {
     boolean isMute = voteless.seconds() >= SETTLE_SECONDS && now.peer.votes() == votes;
     return hindrance(now)
-        .or(
-            () ->
-                isMute
-                    ? Optional.of(
-                        "has not voted on the latest instances; check its disk, and that clients reach it. The next write tests it again")
-                    : Optional.empty());
+        .or(() ->
+            isMute
+                ? Optional.of(
+                    "has not voted on the latest instances; check its disk, and that clients reach it. The next write tests it again")
+                : Optional.empty());
   }
 
   private Optional<String> hindrance(Sight now) {

@@ -87,18 +87,17 @@ public final class MemberWatch {
     SortedMap<Integer, Long> available = new TreeMap<>();
     SortedMap<Integer, String> missing = new TreeMap<>();
     sights(core)
-        .forEach(
-            (id, sight) -> {
-              Optional<String> fault = evidence(id).fault(sight);
-              if (evidence(id).answers(sight)) {
-                answering.add(id);
-              }
-              if (fault.isEmpty()) {
-                available.put(id, sight.peer().signals());
-              } else if (evidence(id).isLongUnavailable()) {
-                missing.put(id, fault.get());
-              }
-            });
+        .forEach((id, sight) -> {
+          Optional<String> fault = evidence(id).fault(sight);
+          if (evidence(id).answers(sight)) {
+            answering.add(id);
+          }
+          if (fault.isEmpty()) {
+            available.put(id, sight.peer().signals());
+          } else if (evidence(id).isLongUnavailable()) {
+            missing.put(id, fault.get());
+          }
+        });
     return new Voters(self, core.view(), answering, available, missing);
   }
 
@@ -118,12 +117,11 @@ public final class MemberWatch {
   private Map<Integer, Long> positions(Replica core) {
     Map<Integer, Long> positions = new TreeMap<>();
     sights(core)
-        .forEach(
-            (id, sight) -> {
-              if (evidence(id).answers(sight) && sight.peer().silentMicros() < NEVER_MICROS) {
-                positions.put(id, sight.peer().lastDelivered());
-              }
-            });
+        .forEach((id, sight) -> {
+          if (evidence(id).answers(sight) && sight.peer().silentMicros() < NEVER_MICROS) {
+            positions.put(id, sight.peer().lastDelivered());
+          }
+        });
     return positions;
   }
 
@@ -163,29 +161,26 @@ public final class MemberWatch {
     }
     voters
         .missing()
-        .forEach(
-            (id, why) -> {
-              // Without a quorum, the survivors cannot vote either.
-              if (voters.reachesQuorum() || !voters.answering().contains(id)) {
-                all.add(Code.MEMBER_UNAVAILABLE.because("replica " + id + " " + why));
-              }
-            });
+        .forEach((id, why) -> {
+          // Without a quorum, the survivors cannot vote either.
+          if (voters.reachesQuorum() || !voters.answering().contains(id)) {
+            all.add(Code.MEMBER_UNAVAILABLE.because("replica " + id + " " + why));
+          }
+        });
     if (linksBroken.isLasting()) {
       voters.brokenLinks().stream()
           .limit(members.size())
-          .forEach(
-              link ->
-                  all.add(
-                      Code.LINK_BROKEN.because(
-                          "one of replicas " + link + " says that it does not reach the other")));
+          .forEach(link ->
+              all.add(
+                  Code.LINK_BROKEN.because(
+                      "one of replicas " + link + " says that it does not reach the other")));
     }
     voters.answering().stream()
         .filter(id -> evidence(id).isLinkPoor())
-        .forEach(
-            id ->
-                all.add(
-                    Code.LINK_POOR.because(
-                        "its link to replica " + id + " loses packets or is congested")));
+        .forEach(id ->
+            all.add(
+                Code.LINK_POOR.because(
+                    "its link to replica " + id + " loses packets or is congested")));
     return all;
   }
 }

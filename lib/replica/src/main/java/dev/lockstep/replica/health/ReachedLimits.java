@@ -36,20 +36,18 @@ public final class ReachedLimits {
   private final int[] looksLeft = new int[seen.length];
 
   public ReachedLimits(NetworkCounters network, ReplicaCounters replica) {
-    this(
-        limit ->
-            switch (limit) {
-              case HANDSHAKES -> network.total(NetworkCounters.Event.EVICTED);
-              case CONNECTIONS -> network.total(NetworkCounters.Event.CONNECTIONS_FULL);
-              case CLIENT_CONNECTIONS ->
-                  network.total(NetworkCounters.Event.CLIENT_CONNECTIONS_FULL);
-              case PARTIAL_REQUESTS -> network.total(NetworkCounters.Event.PARTIAL_REQUEST_CLOSED);
-              case BACKLOG -> replica.longRequestsThatWaited();
-              case REQUESTS -> replica.total(Event.REQUESTS_FULL);
-              case READS -> replica.total(Event.READ_DROPPED);
-              case SESSIONS -> replica.total(Event.SESSIONS_FULL);
-              case REPLIES -> network.total(NetworkCounters.Event.SLOW_READER_CLOSED);
-            });
+    this(limit ->
+        switch (limit) {
+          case HANDSHAKES -> network.total(NetworkCounters.Event.EVICTED);
+          case CONNECTIONS -> network.total(NetworkCounters.Event.CONNECTIONS_FULL);
+          case CLIENT_CONNECTIONS -> network.total(NetworkCounters.Event.CLIENT_CONNECTIONS_FULL);
+          case PARTIAL_REQUESTS -> network.total(NetworkCounters.Event.PARTIAL_REQUEST_CLOSED);
+          case BACKLOG -> replica.longRequestsThatWaited();
+          case REQUESTS -> replica.total(Event.REQUESTS_FULL);
+          case READS -> replica.total(Event.READ_DROPPED);
+          case SESSIONS -> replica.total(Event.SESSIONS_FULL);
+          case REPLIES -> network.total(NetworkCounters.Event.SLOW_READER_CLOSED);
+        });
   }
 
   /**

@@ -106,12 +106,11 @@ public final class ServiceWatch {
       return CommandMarker.inMemory();
     }
     CommandMarker.read(settings.data().get())
-        .ifPresent(
-            command ->
-                LOG.warn(
-                    "replica {}: its last process ended during {}",
-                    settings.self(),
-                    command.describeWithStack()));
+        .ifPresent(command ->
+            LOG.warn(
+                "replica {}: its last process ended during {}",
+                settings.self(),
+                command.describeWithStack()));
     return CommandMarker.create(settings.data().get());
   }
 

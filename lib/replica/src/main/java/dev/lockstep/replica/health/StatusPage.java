@@ -73,11 +73,10 @@ public record StatusPage(Instant started, Consumer<ObjectNode> service, @Nullabl
     ObjectNode json = whole(now, group).retain(KEYS_FOR_CLIENTS);
     ArrayNode conditions = json.putArray("conditions");
     now.conditions().stream()
-        .map(
-            each ->
-                MESSAGES_FOR_CLIENTS.contains(each.code())
-                    ? each
-                    : each.code().because("'lockstep status' on its machine has the details"))
+        .map(each ->
+            MESSAGES_FOR_CLIENTS.contains(each.code())
+                ? each
+                : each.code().because("'lockstep status' on its machine has the details"))
         .distinct()
         .forEach(each -> each.addTo(conditions));
     return json;

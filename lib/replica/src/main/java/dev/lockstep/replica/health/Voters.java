@@ -34,11 +34,10 @@ public record Voters(
   /** Pairs of available members of which one says that it does not reach the other. */
   List<List<Integer>> brokenLinks() {
     return available.keySet().stream()
-        .flatMap(
-            one ->
-                available.keySet().stream()
-                    .filter(other -> one < other && isBroken(one, other))
-                    .map(other -> List.of(one, other)))
+        .flatMap(one ->
+            available.keySet().stream()
+                .filter(other -> one < other && isBroken(one, other))
+                .map(other -> List.of(one, other)))
         .toList();
   }
 

@@ -61,12 +61,11 @@ public final class StorageDamage {
 
   /** Forgets what is repaired, and returns the rest. */
   public Set<Path> review() {
-    open.forEach(
-        (file, persists) -> {
-          if (!persists.getAsBoolean() && open.remove(file, persists)) {
-            LOG.info("replica {}: {} is repaired or no longer needed", self, file);
-          }
-        });
+    open.forEach((file, persists) -> {
+      if (!persists.getAsBoolean() && open.remove(file, persists)) {
+        LOG.info("replica {}: {} is repaired or no longer needed", self, file);
+      }
+    });
     return new HashSet<>(open.keySet());
   }
 
@@ -75,10 +74,9 @@ public final class StorageDamage {
     List<Path> files = open.keySet().stream().sorted().toList();
     return files.stream()
         .findFirst()
-        .map(
-            first ->
-                "%s is damaged and not repaired yet%s"
-                    .formatted(
-                        first, files.size() == 1 ? "" : ", like " + (files.size() - 1) + " more"));
+        .map(first ->
+            "%s is damaged and not repaired yet%s"
+                .formatted(
+                    first, files.size() == 1 ? "" : ", like " + (files.size() - 1) + " more"));
   }
 }

@@ -78,11 +78,8 @@ public final class GroupContacts {
     links.setEndpoints(
         contacts
             .of(wanted)
-            .filter(
-                member ->
-                    member.id() != self
-                        && !forgotten.contains(member.id())
-                        && member.peerPort() != 0)
+            .filter(member ->
+                member.id() != self && !forgotten.contains(member.id()) && member.peerPort() != 0)
             .map(member -> new Endpoint(member.id(), member.host(), member.peerPort()))
             .toList());
   }

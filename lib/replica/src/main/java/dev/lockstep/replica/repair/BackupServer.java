@@ -28,10 +28,8 @@ record BackupServer(
         request.close();
       }
       Vouchers.read(data)
-          .ifPresent(
-              vouched ->
-                  core.protocol()
-                      .post(replica -> replica.extraCheckpoints().pin(vouched.instance())));
+          .ifPresent(vouched ->
+              core.protocol().post(replica -> replica.extraCheckpoints().pin(vouched.instance())));
     }
   }
 

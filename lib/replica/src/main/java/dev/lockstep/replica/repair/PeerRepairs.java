@@ -159,9 +159,8 @@ final class PeerRepairs implements PieceSource, DecisionSource {
         new Encoder().digest(digest),
         answer ->
             Optional.of(answer.payload())
-                .filter(
-                    bytes ->
-                        bytes.length <= CodecLimits.PIECE_BYTES && rule.isPiece(digest, bytes)));
+                .filter(bytes ->
+                    bytes.length <= CodecLimits.PIECE_BYTES && rule.isPiece(digest, bytes)));
   }
 
   /** The valid ones with which an answer begins. */
@@ -213,10 +212,9 @@ final class PeerRepairs implements PieceSource, DecisionSource {
 
     /** Waits for absent members only while those in reach have no state to give instead. */
     Optional<T> unlessPassed() throws IOException {
-      return untilAllAnswer(
-          () ->
-              hasJustBegun()
-                  || (!hasGroupPassed() && environment.nanoTime() - began < PATIENCE.toNanos()));
+      return untilAllAnswer(() ->
+          hasJustBegun()
+              || (!hasGroupPassed() && environment.nanoTime() - began < PATIENCE.toNanos()));
     }
 
     private boolean hasJustBegun() {

@@ -68,15 +68,14 @@ public final class StorageLinks {
     Key key = new Key(peer, nextId.getAndIncrement());
     CompletableFuture<StorageFrame> answer = new CompletableFuture<>();
     pending.put(key, answer);
-    loop.execute(
-        () -> {
-          if (!connected.contains(peer)) {
-            answer.cancel(false);
-          } else {
-            links.sendFrame(peer, new StorageFrame(kind, key.id, instance, payload).encode());
-            loop.schedule(() -> expire(key), TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
-          }
-        });
+    loop.execute(() -> {
+      if (!connected.contains(peer)) {
+        answer.cancel(false);
+      } else {
+        links.sendFrame(peer, new StorageFrame(kind, key.id, instance, payload).encode());
+        loop.schedule(() -> expire(key), TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
+      }
+    });
     return answer.whenComplete((frame, failure) -> pending.remove(key));
   }
 
@@ -109,14 +108,13 @@ public final class StorageLinks {
     working.merge(peer, 1, Integer::sum);
     answers
         .answer(peer, frame)
-        .thenAccept(
-            answer ->
-                loop.schedule(
-                    () -> {
-                      working.merge(peer, -1, Integer::sum);
-                      links.sendFrame(peer, answer.encode());
-                    },
-                    TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS + (answer.payload().length >> 15))));
+        .thenAccept(answer ->
+            loop.schedule(
+                () -> {
+                  working.merge(peer, -1, Integer::sum);
+                  links.sendFrame(peer, answer.encode());
+                },
+                TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS + (answer.payload().length >> 15))));
     return true;
   }
 
@@ -126,11 +124,10 @@ public final class StorageLinks {
 
   public void onDisconnected(int peer) {
     connected.remove(peer);
-    pending.forEach(
-        (key, answer) -> {
-          if (key.peer == peer) {
-            answer.cancel(false);
-          }
-        });
+    pending.forEach((key, answer) -> {
+      if (key.peer == peer) {
+        answer.cancel(false);
+      }
+    });
   }
 }

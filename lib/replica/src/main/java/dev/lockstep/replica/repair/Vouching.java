@@ -179,10 +179,9 @@ final class Vouching {
           throw new IOException("the group has no quorum");
         }
       }
-      return core.ask(
-          replica ->
-              Optional.ofNullable(replica.extraCheckpoints().hashAt(instance))
-                  .filter(any -> replica.inspect().mayAttest(instance)));
+      return core.ask(replica ->
+          Optional.ofNullable(replica.extraCheckpoints().hashAt(instance))
+              .filter(any -> replica.inspect().mayAttest(instance)));
     }
 
     private boolean isPinned() throws IOException {
@@ -195,13 +194,12 @@ final class Vouching {
 
     private void collect() {
       new TreeMap<>(asked)
-          .forEach(
-              (peer, answer) -> {
-                if (answer.isDone()) {
-                  asked.remove(peer);
-                  answer.thenAccept(frame -> take(peer, frame.payload()));
-                }
-              });
+          .forEach((peer, answer) -> {
+            if (answer.isDone()) {
+              asked.remove(peer);
+              answer.thenAccept(frame -> take(peer, frame.payload()));
+            }
+          });
     }
 
     private void take(int peer, byte[] payload) {

@@ -40,12 +40,11 @@ public record CoreAccess(ProtocolLoop protocol) {
 
   /** Returns whether one is on its way because of this. */
   public boolean takeCheckpointSoon() throws IOException {
-    return ask(
-        core -> {
-          boolean wasBusy = core.extraCheckpoints().isBusy();
-          core.checkpointSoon();
-          return !wasBusy && core.extraCheckpoints().isBusy();
-        });
+    return ask(core -> {
+      boolean wasBusy = core.extraCheckpoints().isBusy();
+      core.checkpointSoon();
+      return !wasBusy && core.extraCheckpoints().isBusy();
+    });
   }
 
   public long lastDelivered() {

@@ -128,13 +128,12 @@ public final class ProtocolLoop implements CheckpointEvents, RequestHandover.Cor
       Runnable executed) {
     replica = core;
     replayed = executed;
-    guarded(
-        () -> {
-          long delivered = core.replay(state, decisions, nowMicros(), wallMicros());
-          for (long skipped = decisions.size() - delivered; skipped > 0; skipped--) {
-            executed.run();
-          }
-        });
+    guarded(() -> {
+      long delivered = core.replay(state, decisions, nowMicros(), wallMicros());
+      for (long skipped = decisions.size() - delivered; skipped > 0; skipped--) {
+        executed.run();
+      }
+    });
     guarded(its::flush);
   }
 
@@ -212,12 +211,11 @@ public final class ProtocolLoop implements CheckpointEvents, RequestHandover.Cor
       return false;
     }
     if (!inTurn) {
-      guarded(
-          () -> {
-            inTurn = true;
-            loop.execute(this::endTurn);
-            readClocks();
-          });
+      guarded(() -> {
+        inTurn = true;
+        loop.execute(this::endTurn);
+        readClocks();
+      });
     }
     return !failStop.hasStopped();
   }
@@ -228,12 +226,11 @@ public final class ProtocolLoop implements CheckpointEvents, RequestHandover.Cor
   }
 
   private void endTurn() {
-    guarded(
-        () -> {
-          do {
-            replica.endTurn();
-          } while (tellWhatIsDone());
-        });
+    guarded(() -> {
+      do {
+        replica.endTurn();
+      } while (tellWhatIsDone());
+    });
     inTurn = false;
     guarded(ports::flush);
     guarded(this::closeTurn);
@@ -352,21 +349,20 @@ public final class ProtocolLoop implements CheckpointEvents, RequestHandover.Cor
   /** Requests of one turn of a client loop. */
   @Override
   public void onRequests(List<Incoming> requests) {
-    feed(
-        core -> {
-          for (Incoming incoming : requests) {
-            if (LeasedReply.isAsked(incoming.request().replier())) {
-              readClocks();
-            }
-            Message.Reply noRoom = space.refusalOrNull(view(), incoming.request().request());
-            if (noRoom != null) {
-              counters.refusedForSpace();
-              ports.reply(incoming.client(), noRoom);
-            } else {
-              core.onClientRequest(incoming.client(), incoming.request());
-            }
-          }
-        });
+    feed(core -> {
+      for (Incoming incoming : requests) {
+        if (LeasedReply.isAsked(incoming.request().replier())) {
+          readClocks();
+        }
+        Message.Reply noRoom = space.refusalOrNull(view(), incoming.request().request());
+        if (noRoom != null) {
+          counters.refusedForSpace();
+          ports.reply(incoming.client(), noRoom);
+        } else {
+          core.onClientRequest(incoming.client(), incoming.request());
+        }
+      }
+    });
   }
 
   /** Leads no more, see {@link Replica#handOver}. Any thread. */
@@ -391,36 +387,35 @@ public final class ProtocolLoop implements CheckpointEvents, RequestHandover.Cor
       }
       return;
     }
-    feed(
-        core -> {
-          for (ServiceWork.Result result : results) {
-            if (result instanceof ServiceWork.Executed executed) {
-              core.onExecuted(executed.instance(), executed.results(), executed.pushes());
-              if (executed.skippedPushes() != 0) {
-                links.replyToAll(SkippedPushes.NOTICE);
-              }
-            } else if (result instanceof ServiceWork.RanAhead ahead) {
-              core.onRanAhead(ahead.instance(), ahead.results());
-            } else if (result instanceof ServiceWork.RollBack undone) {
-              core.onRolledBack(undone.instance());
-            } else if (result instanceof ServiceWork.Read read && read.timeMicros() >= 0) {
-              core.onReadAt(read.request(), read.replier(), read.result(), read.timeMicros());
-            } else if (result instanceof ServiceWork.Read read) {
-              core.onRead(read.client(), read.request(), read.replier(), read.result());
-            } else if (result instanceof ServiceWork.Throttled throttled) {
-              ServiceWork.Query query = throttled.query();
-              if (query.directOrNull() == null) {
-                core.onReadThrottled(query.request(), query.replier(), throttled.dropped());
-              } else if (throttled.dropped()) {
-                query.directOrNull().onDropped();
-              }
-            } else if (result instanceof ServiceWork.Installed installed) {
-              core.onInstalled(installed.instance(), installed.done());
-            } else if (result instanceof ServiceWork.StateLost) {
-              core.onStateLost();
-            }
+    feed(core -> {
+      for (ServiceWork.Result result : results) {
+        if (result instanceof ServiceWork.Executed executed) {
+          core.onExecuted(executed.instance(), executed.results(), executed.pushes());
+          if (executed.skippedPushes() != 0) {
+            links.replyToAll(SkippedPushes.NOTICE);
           }
-        });
+        } else if (result instanceof ServiceWork.RanAhead ahead) {
+          core.onRanAhead(ahead.instance(), ahead.results());
+        } else if (result instanceof ServiceWork.RollBack undone) {
+          core.onRolledBack(undone.instance());
+        } else if (result instanceof ServiceWork.Read read && read.timeMicros() >= 0) {
+          core.onReadAt(read.request(), read.replier(), read.result(), read.timeMicros());
+        } else if (result instanceof ServiceWork.Read read) {
+          core.onRead(read.client(), read.request(), read.replier(), read.result());
+        } else if (result instanceof ServiceWork.Throttled throttled) {
+          ServiceWork.Query query = throttled.query();
+          if (query.directOrNull() == null) {
+            core.onReadThrottled(query.request(), query.replier(), throttled.dropped());
+          } else if (throttled.dropped()) {
+            query.directOrNull().onDropped();
+          }
+        } else if (result instanceof ServiceWork.Installed installed) {
+          core.onInstalled(installed.instance(), installed.done());
+        } else if (result instanceof ServiceWork.StateLost) {
+          core.onStateLost();
+        }
+      }
+    });
   }
 
   /** Clients' signatures that were checked. */

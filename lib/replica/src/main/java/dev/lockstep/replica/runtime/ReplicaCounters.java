@@ -198,13 +198,11 @@ public final class ReplicaCounters {
     latencies.bindTo(registry, peers.keySet().stream().mapToInt(Integer::intValue).toArray());
     bind(otherEvents, "none", registry);
     peers.values().forEach(peer -> bind(peer, registry));
-    contactEvents.forEach(
-        (event, count) ->
-            counter("lockstep.contact.calls", count)
-                .description(
-                    "Calls that clients sent through a contact, by what became of them here")
-                .tag("event", event.name().toLowerCase(Locale.ROOT))
-                .register(registry));
+    contactEvents.forEach((event, count) ->
+        counter("lockstep.contact.calls", count)
+            .description("Calls that clients sent through a contact, by what became of them here")
+            .tag("event", event.name().toLowerCase(Locale.ROOT))
+            .register(registry));
     counter("lockstep.client.bad.messages", badClientMessages)
         .description("Messages of clients that cannot be decoded or are not authentic")
         .register(registry);

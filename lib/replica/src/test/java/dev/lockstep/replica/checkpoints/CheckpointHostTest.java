@@ -142,14 +142,13 @@ class CheckpointHostTest {
   void halfAStateIsNoCheckpoint(Throwable failure) throws Exception {
     CountDownLatch completed = new CountDownLatch(1);
     host.take(20)
-        .onFixed(
-            out -> {
-              out.write(1);
-              // The core hears that the instance was executed while the service still writes.
-              host.complete(20, () -> HEAD, false, () -> true);
-              completed.countDown();
-              CheckpointHostTest.<RuntimeException>sneak(failure);
-            });
+        .onFixed(out -> {
+          out.write(1);
+          // The core hears that the instance was executed while the service still writes.
+          host.complete(20, () -> HEAD, false, () -> true);
+          completed.countDown();
+          CheckpointHostTest.<RuntimeException>sneak(failure);
+        });
     assertThat(completed.await(20, TimeUnit.SECONDS)).isTrue();
     assertThat(next()).startsWith("fatal: ");
     // The next event is that of the next checkpoint: nothing was said of the one that failed.
@@ -269,15 +268,14 @@ class CheckpointHostTest {
     assertThat(tried).containsExactly("bad", "good");
     // Nothing is dropped: another service, started by mistake, must not cost anything.
     assertThat(store.instances()).containsExactly(8L, 4L);
-    assertThatThrownBy(
-            () ->
-                StartCheckpoint.restore(
-                    0,
-                    System::nanoTime,
-                    store,
-                    (checkpoint, time) -> {
-                      throw new IOException("not " + checkpoint.manifest().instance());
-                    }))
+    assertThatThrownBy(() ->
+            StartCheckpoint.restore(
+                0,
+                System::nanoTime,
+                store,
+                (checkpoint, time) -> {
+                  throw new IOException("not " + checkpoint.manifest().instance());
+                }))
         .hasMessage("not 8");
     assertThat(
             StartCheckpoint.restore(
@@ -368,10 +366,9 @@ class CheckpointHostTest {
   @Test
   void aServiceThatCannotWriteItsStateStopsTheReplica() throws Exception {
     host.take(4)
-        .onFixed(
-            out -> {
-              throw new IllegalStateException("no state today");
-            });
+        .onFixed(out -> {
+          throw new IllegalStateException("no state today");
+        });
     assertThat(next()).startsWith("fatal: the service cannot write its state of instance 4");
   }
 
@@ -394,18 +391,16 @@ class CheckpointHostTest {
     assertThat(
             behind
                 .foreign()
-                .restore(
-                    in -> {
-                      throw new IOException("no state of mine");
-                    }))
+                .restore(in -> {
+                  throw new IOException("no state of mine");
+                }))
         .isFalse();
     assertThat(
             behind
                 .foreign()
-                .restore(
-                    in -> {
-                      throw new StackOverflowError("a liar's state may be nested deeply");
-                    }))
+                .restore(in -> {
+                  throw new StackOverflowError("a liar's state may be nested deeply");
+                }))
         .isFalse();
     assertThat(empty.openNewest()).isNull();
     behind.publish(4);

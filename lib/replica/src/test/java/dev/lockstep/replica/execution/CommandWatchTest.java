@@ -79,9 +79,8 @@ class CommandWatchTest {
       bad[at] = -1;
       Files.write(other.resolve("running-command"), bad);
       CommandMarker.read(other)
-          .ifPresent(
-              command ->
-                  assertThat(command.stack()).hasSizeLessThan(4096).doesNotContain("\u001b"));
+          .ifPresent(command ->
+              assertThat(command.stack()).hasSizeLessThan(4096).doesNotContain("\u001b"));
       Files.write(other.resolve("running-command"), Arrays.copyOf(good, at));
       assertThat(CommandMarker.read(other)).isEmpty();
     }

@@ -90,21 +90,20 @@ class LongResultsTest {
     Bytes operation = commandsEach == 1 ? Bytes.EMPTY : Bundle.of(new byte[commandsEach][0]);
     List<Delivery.Command> all =
         IntStream.range(0, requests)
-            .mapToObj(
-                i ->
-                    new Delivery.Command(
-                        i,
+            .mapToObj(i ->
+                new Delivery.Command(
+                    i,
+                    ALICE,
+                    1,
+                    i + 1,
+                    new Request(
+                        Request.Kind.ORDERED,
                         ALICE,
                         1,
                         i + 1,
-                        new Request(
-                            Request.Kind.ORDERED,
-                            ALICE,
-                            1,
-                            i + 1,
-                            operation,
-                            commandsEach,
-                            Bytes.EMPTY)))
+                        operation,
+                        commandsEach,
+                        Bytes.EMPTY)))
             .toList();
     return new ServiceWork.Batch(new Delivery(instance, instance, Digest.ZERO, 0, 0, all));
   }

@@ -44,14 +44,13 @@ final class StillEnvironment implements Environment {
       @Override
       public void execute(Runnable task) {
         tasks.register();
-        thread.execute(
-            () -> {
-              try {
-                task.run();
-              } finally {
-                tasks.arriveAndDeregister();
-              }
-            });
+        thread.execute(() -> {
+          try {
+            task.run();
+          } finally {
+            tasks.arriveAndDeregister();
+          }
+        });
       }
 
       @Override

@@ -75,11 +75,10 @@ public abstract class StoredQuotaService extends QuotaService {
    * @throws RefusedException if they throw it, or if they grow the state beyond its quota
    */
   protected final void change(Writes writes) throws RefusedException {
-    atomically(
-        () -> {
-          writes.run();
-          resize(cost() - stateBytes());
-        });
+    atomically(() -> {
+      writes.run();
+      resize(cost() - stateBytes());
+    });
   }
 
   /** As {@link #change}, for small writes that a full store must not prevent. */
@@ -106,11 +105,10 @@ public abstract class StoredQuotaService extends QuotaService {
   /** What a few writes would add to the state. It makes them and undoes them. */
   protected final long growthOf(Runnable writes) {
     try {
-      return store.<Long>atomically(
-          () -> {
-            writes.run();
-            throw new Measured(cost() - stateBytes());
-          });
+      return store.<Long>atomically(() -> {
+        writes.run();
+        throw new Measured(cost() - stateBytes());
+      });
     } catch (Measured measured) {
       return measured.growth;
     }
@@ -123,15 +121,14 @@ public abstract class StoredQuotaService extends QuotaService {
 
   private void atomically(Writes writes) throws RefusedException {
     try {
-      store.atomically(
-          () -> {
-            try {
-              writes.run();
-              return true;
-            } catch (RefusedException e) {
-              throw new Undone(e);
-            }
-          });
+      store.atomically(() -> {
+        try {
+          writes.run();
+          return true;
+        } catch (RefusedException e) {
+          throw new Undone(e);
+        }
+      });
     } catch (Undone undone) {
       throw undone.refusal;
     }

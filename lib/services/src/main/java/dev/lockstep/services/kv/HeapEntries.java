@@ -72,13 +72,12 @@ final class HeapEntries implements Entries {
       @Override
       public void writeTo(SnapshotOutput out) throws IOException {
         out.i64(frozen.size());
-        frozen.<IOException>scan(
-            (key, stored) -> {
-              out.bytes(key);
-              out.bytes(stored.value());
-              out.i64(stored.version());
-              return true;
-            });
+        frozen.<IOException>scan((key, stored) -> {
+          out.bytes(key);
+          out.bytes(stored.value());
+          out.i64(stored.version());
+          return true;
+        });
       }
 
       @Override

@@ -419,13 +419,12 @@ public final class KeyValueService extends QuotaService {
           }
           out.flush();
         };
-    return content.revertedBy(
-        () -> {
-          frozen.revert();
-          lastVersion = frozenVersion;
-          skipped = frozenSkipped;
-          quota.run();
-        });
+    return content.revertedBy(() -> {
+      frozen.revert();
+      lastVersion = frozenVersion;
+      skipped = frozenSkipped;
+      quota.run();
+    });
   }
 
   @Override

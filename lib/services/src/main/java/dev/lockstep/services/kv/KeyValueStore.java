@@ -89,17 +89,15 @@ public final class KeyValueStore {
   public CompletableFuture<Void> requireNotDiscardedAsync(byte[] key, List<Long> versions) {
     return remote
         .callAsync(getCall(key, versions))
-        .handle(
-            (entry, failure) -> {
-              Throwable cause =
-                  failure instanceof CompletionException ? failure.getCause() : failure;
-              boolean wasNeverRestored =
-                  cause instanceof ServiceException refused && refused.status() == Status.MALFORMED;
-              if (cause != null && !wasNeverRestored) {
-                throw new CompletionException(cause);
-              }
-              return null;
-            });
+        .handle((entry, failure) -> {
+          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+          boolean wasNeverRestored =
+              cause instanceof ServiceException refused && refused.status() == Status.MALFORMED;
+          if (cause != null && !wasNeverRestored) {
+            throw new CompletionException(cause);
+          }
+          return null;
+        });
   }
 
   private static Remote.Call<Optional<Entry>> getCall(byte[] key, List<Long> versions) {

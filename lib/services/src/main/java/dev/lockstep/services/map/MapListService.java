@@ -173,11 +173,10 @@ public final class MapListService extends QuotaService {
               + " it by an operation that does not return it.");
     }
     reply.i32((int) table.size());
-    table.scan(
-        (key, entry) -> {
-          reply.bytes(entry);
-          return true;
-        });
+    table.scan((key, entry) -> {
+      reply.bytes(entry);
+      return true;
+    });
   }
 
   private void put(MapOperation operation, ByteReader command, ByteWriter reply)
@@ -361,25 +360,22 @@ public final class MapListService extends QuotaService {
         stream -> {
           SnapshotOutput out = header.writeTo(stream);
           out.i64(frozen.size());
-          frozen.<IOException>scan(
-              (name, table) -> {
-                out.bytes(name);
-                out.i64(table.size());
-                table.<IOException>scan(
-                    (key, entry) -> {
-                      out.bytes(entry);
-                      return true;
-                    });
-                return true;
-              });
+          frozen.<IOException>scan((name, table) -> {
+            out.bytes(name);
+            out.i64(table.size());
+            table.<IOException>scan((key, entry) -> {
+              out.bytes(entry);
+              return true;
+            });
+            return true;
+          });
           out.flush();
         };
-    return content.revertedBy(
-        () -> {
-          edition = new Object();
-          tables = frozen.in(edition);
-          quota.run();
-        });
+    return content.revertedBy(() -> {
+      edition = new Object();
+      tables = frozen.in(edition);
+      quota.run();
+    });
   }
 
   @Override

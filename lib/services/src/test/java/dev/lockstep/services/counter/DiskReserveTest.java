@@ -10,9 +10,8 @@ class DiskReserveTest {
   void onlyAReadMayUseIt() {
     CounterService service = new CounterService();
     assertThat(CounterOperation.values())
-        .filteredOn(
-            each ->
-                !service.mayUseReserve(Remote.command(CounterService.FORMAT, each).toByteArray()))
+        .filteredOn(each ->
+            !service.mayUseReserve(Remote.command(CounterService.FORMAT, each).toByteArray()))
         .containsExactly(CounterOperation.ADD);
   }
 }

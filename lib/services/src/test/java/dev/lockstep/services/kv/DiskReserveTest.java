@@ -17,9 +17,8 @@ class DiskReserveTest {
   @Test
   void allButWritesMayUseIt() {
     assertThat(KeyValueOperation.values())
-        .filteredOn(
-            each ->
-                !service.mayUseReserve(Remote.command(KeyValueService.FORMAT, each).toByteArray()))
+        .filteredOn(each ->
+            !service.mayUseReserve(Remote.command(KeyValueService.FORMAT, each).toByteArray()))
         .containsExactly(KeyValueOperation.PUT, KeyValueOperation.COMPARE_AND_SET);
     assertThat(
             service.mayUseReserve(

@@ -22,12 +22,8 @@ class KeyValueNeedsTest {
     }
     return AccessControlled.of(new KeyValueService(), command.toByteArray(), CallKind.ORDERED)
         .stream()
-        .map(
-            each ->
-                each.name()
-                    + " "
-                    + new String(each.from(), UTF_8)
-                    + (each.to() == null ? "..." : ""))
+        .map(each ->
+            each.name() + " " + new String(each.from(), UTF_8) + (each.to() == null ? "..." : ""))
         .toList();
   }
 

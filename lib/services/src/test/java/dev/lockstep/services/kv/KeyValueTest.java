@@ -334,14 +334,13 @@ class KeyValueTest {
           }
         };
     CompletableFuture<Void> written =
-        CompletableFuture.runAsync(
-            () -> {
-              try {
-                snapshot.writeTo(out);
-              } catch (java.io.IOException e) {
-                throw new java.io.UncheckedIOException(e);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          try {
+            snapshot.writeTo(out);
+          } catch (java.io.IOException e) {
+            throw new java.io.UncheckedIOException(e);
+          }
+        });
     await(begun);
     for (int i = 0; i < count; i++) {
       if (i == count / 2) {

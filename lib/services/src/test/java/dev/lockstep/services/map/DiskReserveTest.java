@@ -12,9 +12,8 @@ class DiskReserveTest {
   void allButWritesMayUseIt() {
     MapListService service = new MapListService();
     assertThat(MapOperation.values())
-        .filteredOn(
-            each ->
-                !service.mayUseReserve(Remote.command(MapListService.FORMAT, each).toByteArray()))
+        .filteredOn(each ->
+            !service.mayUseReserve(Remote.command(MapListService.FORMAT, each).toByteArray()))
         .containsExactly(
             MapOperation.PUT,
             MapOperation.PUT_IF_ABSENT,

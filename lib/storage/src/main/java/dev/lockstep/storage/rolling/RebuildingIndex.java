@@ -71,11 +71,10 @@ final class RebuildingIndex implements Index {
   }
 
   private void run(Step step) throws IOException {
-    use(
-        () -> {
-          step.run();
-          return step;
-        });
+    use(() -> {
+      step.run();
+      return step;
+    });
   }
 
   private void rebuild(int before, DamagedIndexException damage) throws IOException {
@@ -107,11 +106,10 @@ final class RebuildingIndex implements Index {
   void replace(Step update, Step fill) throws IOException {
     lock.writeLock().lock();
     try {
-      shared(
-          () -> {
-            update.run();
-            return update;
-          });
+      shared(() -> {
+        update.run();
+        return update;
+      });
     } catch (DamagedIndexException damage) {
       rebuildWith(fill, damage);
     } finally {

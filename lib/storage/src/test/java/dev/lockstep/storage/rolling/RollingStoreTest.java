@@ -101,13 +101,11 @@ class RollingStoreTest {
   void anActionThatThrowsLeavesNoTraceEvenAcrossSegments() throws IOException {
     write(first, 1, 300, 100);
     byte[] before = first.checkpoint();
-    assertThatThrownBy(
-            () ->
-                first.store.atomically(
-                    () -> {
-                      write(first, 2, 300, 100);
-                      throw new ArithmeticException();
-                    }))
+    assertThatThrownBy(() ->
+            first.store.atomically(() -> {
+              write(first, 2, 300, 100);
+              throw new ArithmeticException();
+            }))
         .isInstanceOf(ArithmeticException.class);
     assertThat(first.checkpoint()).isEqualTo(before);
     write(second, 1, 300, 100);

@@ -25,13 +25,12 @@ class OrdinaryMistakesTest {
         "mistakes.txt",
         (example, findings) ->
             assertThat(findings)
-                .anySatisfy(
-                    finding -> {
-                      assertThat(finding.text())
-                          .startsWith(example.place())
-                          .contains(example.expected());
-                      assertThat(finding.reachesData()).isTrue();
-                    }));
+                .anySatisfy(finding -> {
+                  assertThat(finding.text())
+                      .startsWith(example.place())
+                      .contains(example.expected());
+                  assertThat(finding.reachesData()).isTrue();
+                }));
   }
 
   @TestFactory

@@ -92,9 +92,8 @@ final class DelayChecker implements Observer {
       if (seen.isCalm() && context.wrongClocks().isEmpty()) {
         deadline
             .dueSince(now, clock.now())
-            .ifPresent(
-                since ->
-                    check("the service's deadline", Math.max(since, progressAt), PER_INSTANCE + 2));
+            .ifPresent(since ->
+                check("the service's deadline", Math.max(since, progressAt), PER_INSTANCE + 2));
       }
     } else if (sighting instanceof Sighting.Persisting seen) {
       persisting(seen.replica(), seen.record());
@@ -117,12 +116,11 @@ final class DelayChecker implements Observer {
   private void issued(Sighting.Issued seen) {
     if (seen.correct() && clock.isCalm() && seen.request().kind() != Request.Kind.UNORDERED) {
       Set<Digest> earlier = new HashSet<>();
-      requests.forEach(
-          (digest, wait) -> {
-            if (wait.request.client().equals(seen.client())) {
-              earlier.add(digest);
-            }
-          });
+      requests.forEach((digest, wait) -> {
+        if (wait.request.client().equals(seen.client())) {
+          earlier.add(digest);
+        }
+      });
       requests.put(seen.request().digest(), new RequestWait(seen.request(), clock.now(), earlier));
     }
   }
@@ -172,9 +170,8 @@ final class DelayChecker implements Observer {
           .filter(call -> call.client().equals(wait.request.client()))
           .forEach(call -> call.task().perStep = Math.max(call.task().perStep, allowed));
     }
-    openSince.forEach(
-        (instance, since) ->
-            check("instance " + instance, Math.max(since, progressAt), PER_INSTANCE + 1));
+    openSince.forEach((instance, since) ->
+        check("instance " + instance, Math.max(since, progressAt), PER_INSTANCE + 1));
     double retransmissions = (double) RETRANSMISSIONS * around.retransmitCap() / clock.timeout();
     calls.values().forEach(call -> check(call.task(), retransmissions));
     if (change != null) {

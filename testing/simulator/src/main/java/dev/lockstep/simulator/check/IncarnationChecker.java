@@ -158,12 +158,11 @@ public final class IncarnationChecker implements Observer {
         state.persisted.merge(known.replica(), known.incarnation(), Math::max);
       } else if (record instanceof Record.Muted muted) {
         inForce.merge(replica, muted.incarnation(), Math::max);
-        state.found.forEach(
-            (other, incarnation) -> {
-              if (viewOf(incarnation) == viewOf(muted.incarnation())) {
-                state.acknowledge(other, incarnation, -1);
-              }
-            });
+        state.found.forEach((other, incarnation) -> {
+          if (viewOf(incarnation) == viewOf(muted.incarnation())) {
+            state.acknowledge(other, incarnation, -1);
+          }
+        });
       }
     }
   }
@@ -260,23 +259,22 @@ public final class IncarnationChecker implements Observer {
 
   private void testifies(int replica, State state, Testimony core) {
     Map<Integer, Long> named = named(core.acknowledged());
-    state.acknowledged.forEach(
-        (other, incarnations) -> {
-          long least = 0;
-          for (Map.Entry<Long, Long> each : incarnations.entrySet()) {
-            least = each.getValue() < core.regency() ? each.getKey() : least;
-          }
-          if (matters(other) && named.getOrDefault(other, 0L) < least) {
-            throw new Violation(
-                "I14",
-                "replica "
-                    + replica
-                    + " names incarnations "
-                    + named
-                    + " in a STOPDATA, but must know "
-                    + state.acknowledged);
-          }
-        });
+    state.acknowledged.forEach((other, incarnations) -> {
+      long least = 0;
+      for (Map.Entry<Long, Long> each : incarnations.entrySet()) {
+        least = each.getValue() < core.regency() ? each.getKey() : least;
+      }
+      if (matters(other) && named.getOrDefault(other, 0L) < least) {
+        throw new Violation(
+            "I14",
+            "replica "
+                + replica
+                + " names incarnations "
+                + named
+                + " in a STOPDATA, but must know "
+                + state.acknowledged);
+      }
+    });
   }
 
   private static void checkSync(int replica, Message.Sync sync) {

@@ -62,11 +62,10 @@ final class LateDeliveries {
   boolean hasSeenOne(int replica, View view) {
     long reach =
         view.members().stream()
-            .mapToLong(
-                each ->
-                    each.replica() == replica
-                        ? 0
-                        : 2L * around.distance().applyAsInt(replica, each.replica()))
+            .mapToLong(each ->
+                each.replica() == replica
+                    ? 0
+                    : 2L * around.distance().applyAsInt(replica, each.replica()))
             .sorted()
             .toArray()[view.size() - view.faults() - 1];
     return longest.getOrDefault(replica, 0L)

@@ -85,9 +85,8 @@ public final class LinearizabilityChecker implements Observer {
   private void ended() {
     history
         .violation()
-        .ifPresent(
-            why -> {
-              throw new Violation("LINEARIZABLE", why);
-            });
+        .ifPresent(why -> {
+          throw new Violation("LINEARIZABLE", why);
+        });
   }
 }

@@ -87,13 +87,11 @@ final class PushArrivalChecker implements Observer {
   }
 
   private void check(ClientId client, Map<Place, Double> pushes) {
-    pushes.forEach(
-        (place, since) -> {
-          if (clock.since(since) > allowed) {
-            throw new Violation(
-                "V8", client + " lacks the push of " + place + ", and was not told");
-          }
-        });
+    pushes.forEach((place, since) -> {
+      if (clock.since(since) > allowed) {
+        throw new Violation("V8", client + " lacks the push of " + place + ", and was not told");
+      }
+    });
   }
 
   @Override

@@ -140,9 +140,8 @@ final class ReadChecker implements Observer {
         arrival.served().stream()
             .filter(each -> each.result().equals(reply.resultDigest()))
             .filter(each -> each.instance() <= known.delivered)
-            .filter(
-                each ->
-                    each.stateHash().equals(states.getOrDefault(each.instance(), each.stateHash())))
+            .filter(each ->
+                each.stateHash().equals(states.getOrDefault(each.instance(), each.stateHash())))
             .mapToLong(Sighting.ReadServed::instance)
             .max()
             .orElseThrow(() -> violation(replica, "a state that it has not delivered"));

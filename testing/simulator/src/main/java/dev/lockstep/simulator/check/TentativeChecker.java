@@ -117,9 +117,8 @@ final class TentativeChecker implements Observer {
    */
   boolean isBound(Digest request) {
     return answered.getOrDefault(request, Map.of()).entrySet().stream()
-        .anyMatch(
-            each ->
-                Objects.requireNonNull(groups.get(each.getKey().view()))
-                    .isVoteQuorumWithByzantine(each.getValue()));
+        .anyMatch(each ->
+            Objects.requireNonNull(groups.get(each.getKey().view()))
+                .isVoteQuorumWithByzantine(each.getValue()));
   }
 }

@@ -105,14 +105,13 @@ public final class EnrolledClient implements SimClient, ClientActions {
     long call = ++calls;
     isBusy = true;
     asked = null;
-    event(
-        client -> {
-          if (isUnordered) {
-            client.invokeUnordered(HANDLE, call, operation);
-          } else {
-            client.invoke(HANDLE, call, operation);
-          }
-        });
+    event(client -> {
+      if (isUnordered) {
+        client.invokeUnordered(HANDLE, call, operation);
+      } else {
+        client.invoke(HANDLE, call, operation);
+      }
+    });
     watch(call, world.now() + CALL_TIMEOUTS * patience);
   }
 

@@ -102,13 +102,12 @@ public final class KeyedCaller implements SimClient, ClientActions {
             world.crypto().clientSigner(id),
             world.crypto(),
             this);
-    event(
-        client -> {
-          client.openSession(HANDLE);
-          for (int i = 0; i < calls.size(); i++) {
-            client.invoke(HANDLE, i + 1, calls.get(i));
-          }
-        });
+    event(client -> {
+      client.openSession(HANDLE);
+      for (int i = 0; i < calls.size(); i++) {
+        client.invoke(HANDLE, i + 1, calls.get(i));
+      }
+    });
     tick(processes, patience);
   }
 

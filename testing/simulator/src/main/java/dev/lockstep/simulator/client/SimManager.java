@@ -146,13 +146,9 @@ public final class SimManager implements SimClient, ClientActions {
     if (world.isTracing()) {
       world.trace(world.name(world.clientEndpoint(place)), "asks for " + what);
     }
-    event(
-        () ->
-            client.reconfigure(
-                HANDLE,
-                pending,
-                operation,
-                world.config().timing().requestTimeout() * CALL_TIMEOUTS));
+    event(() ->
+        client.reconfigure(
+            HANDLE, pending, operation, world.config().timing().requestTimeout() * CALL_TIMEOUTS));
   }
 
   private List<Signed> approvals(ViewChange change, int... managers) {

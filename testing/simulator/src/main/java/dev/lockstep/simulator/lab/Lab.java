@@ -143,11 +143,10 @@ public final class Lab {
         clients.stream().map(client -> Latencies.of(client.writeMicros)).toList(),
         clients.stream().map(client -> Latencies.of(client.readMicros)).toList(),
         IntStream.range(0, sentBytes.length)
-            .mapToObj(
-                id ->
-                    new LabResult.Cost(
-                        (double) sentBytes[id] / calls,
-                        (world.figures().workedNanos(id) - workedBefore[id]) / 1e3 / calls))
+            .mapToObj(id ->
+                new LabResult.Cost(
+                    (double) sentBytes[id] / calls,
+                    (world.figures().workedNanos(id) - workedBefore[id]) / 1e3 / calls))
             .toList(),
         clients.stream().mapToInt(client -> client.failed).sum(),
         clients.stream().mapToInt(client -> client.orderedReads.size()).sum(),

@@ -92,14 +92,13 @@ final class LabClient implements SimClient, ClientActions {
   void call(KvOperation operation) {
     long call = calls++;
     pending.put(call, new Started(world.now(), operation.isRead()));
-    event(
-        () -> {
-          if (operation.isRead()) {
-            client.invokeUnordered(call % sessions, call, operation.encode());
-          } else {
-            client.invoke(call % sessions, call, operation.encode());
-          }
-        });
+    event(() -> {
+      if (operation.isRead()) {
+        client.invokeUnordered(call % sessions, call, operation.encode());
+      } else {
+        client.invoke(call % sessions, call, operation.encode());
+      }
+    });
   }
 
   View view() {

@@ -74,11 +74,10 @@ public final class BackupFault {
   }
 
   private static void close(BackupRequest request) {
-    DataFolder.access(
-        () -> {
-          request.close();
-          return request;
-        });
+    DataFolder.access(() -> {
+      request.close();
+      return request;
+    });
   }
 
   private void checkVouchers() {

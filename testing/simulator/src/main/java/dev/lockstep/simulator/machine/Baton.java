@@ -17,12 +17,11 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Baton {
   private static final ExecutorService CARRIERS =
-      Executors.newCachedThreadPool(
-          work -> {
-            Thread thread = new Thread(work, "simulation-carrier");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newCachedThreadPool(work -> {
+        Thread thread = new Thread(work, "simulation-carrier");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   /** One wait of a task. */
   static final class Wait {

@@ -62,11 +62,10 @@ public final class DataFolder {
 
   DataFolder(World world, int replica) {
     this(world, replica, new Volume(world::now));
-    access(
-        () -> {
-          ReplicaLog.create(path, RunConfig.CLUSTER, replica);
-          return path;
-        });
+    access(() -> {
+      ReplicaLog.create(path, RunConfig.CLUSTER, replica);
+      return path;
+    });
   }
 
   private DataFolder(World world, int replica, Volume volume) {
@@ -152,23 +151,20 @@ public final class DataFolder {
             // The replica's own start judges that.
           }
         };
-    return access(
-        () -> {
-          if (Files.exists(path)) {
-            reader().read(visitor);
-          }
-          return entries;
-        });
+    return access(() -> {
+      if (Files.exists(path)) {
+        reader().read(visitor);
+      }
+      return entries;
+    });
   }
 
   /** The records of the log, each once. */
   public List<Record> records() {
     List<LogReader.Entry> entries = entries();
     return entries.stream()
-        .filter(
-            each ->
-                each.form() != LogReader.Form.REPEATED
-                    || each.segment() == entries.get(0).segment())
+        .filter(each ->
+            each.form() != LogReader.Form.REPEATED || each.segment() == entries.get(0).segment())
         .map(LogReader.Entry::record)
         .filter(Objects::nonNull)
         .toList();
@@ -187,15 +183,14 @@ public final class DataFolder {
   }
 
   private List<Path> files(String suffix) {
-    return access(
-        () -> {
-          if (!Files.exists(path)) {
-            return List.of();
-          }
-          try (Stream<Path> files = Files.list(path)) {
-            return files.filter(each -> each.toString().endsWith(suffix)).toList();
-          }
-        });
+    return access(() -> {
+      if (!Files.exists(path)) {
+        return List.of();
+      }
+      try (Stream<Path> files = Files.list(path)) {
+        return files.filter(each -> each.toString().endsWith(suffix)).toList();
+      }
+    });
   }
 
   /** The oldest published checkpoint at or after this instance, or 0. */
@@ -211,10 +206,8 @@ public final class DataFolder {
                   CheckpointStore.read(path, RunConfig.CLUSTER, instance)) {
                 return Optional.ofNullable(reader)
                     .map(CheckpointReader::manifest)
-                    .map(
-                        each ->
-                            new Checkpoint(
-                                instance, each.head(), each.totalBytes(), each.pieces()));
+                    .map(each ->
+                        new Checkpoint(instance, each.head(), each.totalBytes(), each.pieces()));
               }
             })
         .orElse(null);
@@ -222,12 +215,11 @@ public final class DataFolder {
 
   /** The hash of a checkpoint that is there. */
   Digest stateHash(long instance) {
-    return access(
-        () -> {
-          try (CheckpointReader reader = CheckpointStore.read(path, RunConfig.CLUSTER, instance)) {
-            return reader.manifest().stateHash();
-          }
-        });
+    return access(() -> {
+      try (CheckpointReader reader = CheckpointStore.read(path, RunConfig.CLUSTER, instance)) {
+        return reader.manifest().stateHash();
+      }
+    });
   }
 
   /** The views that its log proves. */
@@ -237,12 +229,11 @@ public final class DataFolder {
 
   /** A piece of the content of a checkpoint that is there. */
   Bytes piece(long instance, int piece) {
-    return access(
-        () -> {
-          try (CheckpointReader reader = CheckpointStore.read(path, RunConfig.CLUSTER, instance)) {
-            return new Bytes(reader.piece(piece));
-          }
-        });
+    return access(() -> {
+      try (CheckpointReader reader = CheckpointStore.read(path, RunConfig.CLUSTER, instance)) {
+        return new Bytes(reader.piece(piece));
+      }
+    });
   }
 
   // ---- what happens to it while no process runs
@@ -305,16 +296,15 @@ public final class DataFolder {
 
   /** Changes a byte to another one, and never to the zero that an unwritten place holds. */
   private void flip(Path file, long position) {
-    access(
-        () -> {
-          try (FileChannel channel =
-              FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            ByteBuffer one = ByteBuffer.allocate(1);
-            channel.read(one, position);
-            return channel.write(
-                ByteBuffer.wrap(new byte[] {(byte) ((one.get(0) & 0xff) % 255 + 1)}), position);
-          }
-        });
+    access(() -> {
+      try (FileChannel channel =
+          FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        ByteBuffer one = ByteBuffer.allocate(1);
+        channel.read(one, position);
+        return channel.write(
+            ByteBuffer.wrap(new byte[] {(byte) ((one.get(0) & 0xff) % 255 + 1)}), position);
+      }
+    });
     volume.syncAll();
     isDamaged = true;
   }
@@ -325,10 +315,9 @@ public final class DataFolder {
     for (LogReader.Entry record : records) {
       Path file =
           segments.stream()
-              .filter(
-                  each ->
-                      Long.parseLong(each.getFileName().toString().replaceAll("\\D", ""))
-                          == record.segment())
+              .filter(each ->
+                  Long.parseLong(each.getFileName().toString().replaceAll("\\D", ""))
+                      == record.segment())
               .findFirst()
               .orElseThrow();
       flip(file, record.offset() + random.nextInt(record.bytes()));
@@ -375,18 +364,17 @@ public final class DataFolder {
   /** The names of the pieces that its rolling checkpoints share. */
   List<String> sharedPieces() {
     Path folder = path.resolve("pieces");
-    return access(
-        () -> {
-          if (!Files.exists(folder)) {
-            return List.of();
-          }
-          try (Stream<Path> files = Files.list(folder)) {
-            return files
-                .map(each -> each.getFileName().toString())
-                .filter(each -> !each.contains("."))
-                .toList();
-          }
-        });
+    return access(() -> {
+      if (!Files.exists(folder)) {
+        return List.of();
+      }
+      try (Stream<Path> files = Files.list(folder)) {
+        return files
+            .map(each -> each.getFileName().toString())
+            .filter(each -> !each.contains("."))
+            .toList();
+      }
+    });
   }
 
   void damagePiece(String name, SplittableRandom random) {
@@ -432,22 +420,21 @@ public final class DataFolder {
           }
         };
     volume.catchUp();
-    access(
-        () -> {
-          for (String suffix : List.of(".seg", ".header", ".summary")) {
-            for (Path file : files(suffix)) {
-              Files.delete(file);
-            }
-          }
-          ReplicaLog.create(path, RunConfig.CLUSTER, replica);
-          try (ReplicaLog log =
-              ReplicaLog.open(path, logConfig().in(new InlineEnvironment(world)), unheard)) {
-            log.start();
-            for (int i = 0; i < records.size(); i++) {
-              log.append(i + 1L, records.get(i));
-            }
-          }
-          return path;
-        });
+    access(() -> {
+      for (String suffix : List.of(".seg", ".header", ".summary")) {
+        for (Path file : files(suffix)) {
+          Files.delete(file);
+        }
+      }
+      ReplicaLog.create(path, RunConfig.CLUSTER, replica);
+      try (ReplicaLog log =
+          ReplicaLog.open(path, logConfig().in(new InlineEnvironment(world)), unheard)) {
+        log.start();
+        for (int i = 0; i < records.size(); i++) {
+          log.append(i + 1L, records.get(i));
+        }
+      }
+      return path;
+    });
   }
 }

@@ -73,17 +73,15 @@ public final class Decay {
       world.schedule(
           world.now() + (until - world.now()) * i / QUESTIONS,
           () ->
-              process.tell(
-                  core -> {
-                    if (isOwn) {
-                      core.extraCheckpoints()
-                          .takeFrom(core.lastDelivered() + core.view().window() + 1);
-                    } else if (isForWork) {
-                      core.checkpointSoon();
-                    } else if (core.peers().contains(asker)) {
-                      core.extraCheckpoints().hashFor(asker, core.lastDelivered() + 1);
-                    }
-                  }));
+              process.tell(core -> {
+                if (isOwn) {
+                  core.extraCheckpoints().takeFrom(core.lastDelivered() + core.view().window() + 1);
+                } else if (isForWork) {
+                  core.checkpointSoon();
+                } else if (core.peers().contains(asker)) {
+                  core.extraCheckpoints().hashFor(asker, core.lastDelivered() + 1);
+                }
+              }));
     }
   }
 
@@ -103,11 +101,10 @@ public final class Decay {
     List<LogReader.Entry> victims =
         some(
             entries.stream()
-                .filter(
-                    each ->
-                        each.ordinal() <= settled
-                            && decided(each) > 0
-                            && copies.contains(decided(each)))
+                .filter(each ->
+                    each.ordinal() <= settled
+                        && decided(each) > 0
+                        && copies.contains(decided(each)))
                 .toList());
     if (!victims.isEmpty()) {
       disk.damage(victims, random);

@@ -171,11 +171,10 @@ final class LostQuorum implements CarriedValues.Witnesses {
         && batch.header().view() <= restored.views().newest().id()
         && !batch.references().isEmpty()
         && held.stream()
-            .anyMatch(
-                each ->
-                    each instanceof Record.Locked lock
-                        && lock.digest().equals(batch.digest())
-                        && lock.regency() >= decided.certificate().regency());
+            .anyMatch(each ->
+                each instanceof Record.Locked lock
+                    && lock.digest().equals(batch.digest())
+                    && lock.regency() >= decided.certificate().regency());
   }
 
   private void requireKept(Batch decided, CarriedValues carried, boolean hasLiar) {

@@ -147,11 +147,10 @@ public final class ReplicaNode {
 
   /** Its core hears that the service has lost its state. Only while it runs. */
   public void loseState() {
-    process.tell(
-        core -> {
-          saw(new Sighting.Damaged(id));
-          core.onStateLost();
-        });
+    process.tell(core -> {
+      saw(new Sighting.Damaged(id));
+      core.onStateLost();
+    });
   }
 
   // ---- deaths that the disk does not survive whole

@@ -140,18 +140,17 @@ final class ReplicaProcess implements SimReplica, StopSwitch {
     takesFrames = false;
     environment
         .queue("close")
-        .execute(
-            () -> {
-              assembly.endWork();
-              assembly.closeFiles(() -> {});
-              world.schedule(
-                  environment.reached(),
-                  () -> {
-                    if (isAlive()) {
-                      then.run();
-                    }
-                  });
-            });
+        .execute(() -> {
+          assembly.endWork();
+          assembly.closeFiles(() -> {});
+          world.schedule(
+              environment.reached(),
+              () -> {
+                if (isAlive()) {
+                  then.run();
+                }
+              });
+        });
   }
 
   /** It has died. */

@@ -69,19 +69,18 @@ final class SimContacts {
 
   /** A frame arrives, or with null a client has made a new connection. */
   void receive(int from, @Nullable ContactFrame frame) {
-    assembly.feed(
-        core -> {
-          if (frame == null) {
-            connect(from);
-          } else if (from < world.replicas()) {
-            server.onFrame(from, frame);
-          } else {
-            Connection connection = connections.get(from);
-            if (connection != null) {
-              server.onFrame(connection, frame);
-            }
-          }
-        });
+    assembly.feed(core -> {
+      if (frame == null) {
+        connect(from);
+      } else if (from < world.replicas()) {
+        server.onFrame(from, frame);
+      } else {
+        Connection connection = connections.get(from);
+        if (connection != null) {
+          server.onFrame(connection, frame);
+        }
+      }
+    });
   }
 
   private void connect(int endpoint) {

@@ -103,11 +103,10 @@ final class SimLinks implements Links {
   /** A vote that its data holds is as harmless as a late message. */
   private boolean isRepeated(Message.Accept vote) {
     return process.assembly().found().records().stream()
-        .anyMatch(
-            each ->
-                each instanceof Record.Wrote wrote
-                    && wrote.instance() == vote.instance()
-                    && wrote.regency() == vote.regency());
+        .anyMatch(each ->
+            each instanceof Record.Wrote wrote
+                && wrote.instance() == vote.instance()
+                && wrote.regency() == vote.regency());
   }
 
   @Override

@@ -104,12 +104,11 @@ public final class World {
    */
   public boolean runUntil(BooleanSupplier condition, long until) {
     boolean[] holds = {false};
-    baton.drive(
-        () -> {
-          throwFound();
-          holds[0] = condition.getAsBoolean();
-          return !holds[0] && step(until);
-        });
+    baton.drive(() -> {
+      throwFound();
+      holds[0] = condition.getAsBoolean();
+      return !holds[0] && step(until);
+    });
     return holds[0];
   }
 

@@ -42,12 +42,11 @@ final class AccessMutants {
     return List.of(
         Mutants.breaks("any-role-counts", "a role counts that the organisation may not give")
             .at(
-                judgingBy(
-                    access ->
-                        access
-                            .organisation(Consortium.ROGUE)
-                            .map(rogue -> access.with(rogue.withRoles(List.of("*"))))
-                            .orElse(access)))
+                judgingBy(access ->
+                    access
+                        .organisation(Consortium.ROGUE)
+                        .map(rogue -> access.with(rogue.withRoles(List.of("*"))))
+                        .orElse(access)))
             .huntedIn(ACCESS),
         Mutants.breaks("leaver-enrols", "the clients of a removed organisation keep their rights")
             .at(

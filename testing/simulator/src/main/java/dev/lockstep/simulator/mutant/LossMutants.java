@@ -80,11 +80,8 @@ final class LossMutants {
                 "acknowledged-forgotten",
                 "who lost its votes does not learn whom it had acknowledged before (F24)")
             .at(
-                sending(
-                    (core, message) ->
-                        message instanceof Message.RecoverReply reply
-                            ? withoutOthers(reply)
-                            : message))
+                sending((core, message) ->
+                    message instanceof Message.RecoverReply reply ? withoutOthers(reply) : message))
             .huntedIn(LOSSES),
         breaks("acknowledged-early", "a loss is acknowledged before that is durable")
             .at(confirmingEarly(record -> record instanceof Record.Incarnation))

@@ -43,15 +43,13 @@ final class RegencyMutants {
             .huntedIn(BFT),
         stalls("no-sync-timer", "nobody suspects a leader that does not start its regency")
             .at(
-                sending(
-                    (core, message) ->
-                        core.status().isSynced() ? message : Flaws.withoutAsking(message)))
+                sending((core, message) ->
+                    core.status().isSynced() ? message : Flaws.withoutAsking(message)))
             .huntedIn(BFT.withAdversary("no-sync")),
         stalls("each-leader-once", "who has seen all leaders fail asks for no other")
             .at(
-                sending(
-                    (core, message) ->
-                        core.regency() >= 6 ? Flaws.withoutAsking(message) : message))
+                sending((core, message) ->
+                    core.regency() >= 6 ? Flaws.withoutAsking(message) : message))
             .huntedIn(FULL.withFault("leaderless").withWindow(1)),
 
         // What SYNC concludes.
@@ -98,9 +96,8 @@ final class RegencyMutants {
                       return null;
                     }
                     TreeMap<Long, Choice> choices = new TreeMap<>(filled.choices());
-                    choices.replaceAll(
-                        (t, choice) ->
-                            choice.kind() == Kind.NOOP ? new Choice(Kind.FREE, null) : choice);
+                    choices.replaceAll((t, choice) ->
+                        choice.kind() == Kind.NOOP ? new Choice(Kind.FREE, null) : choice);
                     return new Outcome(filled.prefix(), filled.horizon(), choices);
                   }
                 })

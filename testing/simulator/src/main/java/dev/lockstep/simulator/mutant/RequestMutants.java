@@ -104,10 +104,9 @@ final class RequestMutants {
                     if (message instanceof Message.Forwarded bodies) {
                       bodies
                           .requests()
-                          .forEach(
-                              body ->
-                                  core.onClientRequest(
-                                      body.client(), new Message.ClientRequest(body, -1)));
+                          .forEach(body ->
+                              core.onClientRequest(
+                                  body.client(), new Message.ClientRequest(body, -1)));
                     }
                   }
                 })
@@ -151,27 +150,24 @@ final class RequestMutants {
         // What clients are told.
         breaks("one-replica-answers-wrong", "one replica tells clients a result that is not so")
             .at(
-                answering(
-                    reply ->
-                        reply.outcome() == Outcome.EXECUTED && reply.session() != 0
-                            ? with(reply, Outcome.EXECUTED, reply.instance(), true)
-                            : reply))
+                answering(reply ->
+                    reply.outcome() == Outcome.EXECUTED && reply.session() != 0
+                        ? with(reply, Outcome.EXECUTED, reply.instance(), true)
+                        : reply))
             .huntedIn(ANY),
         breaks("answer-of-another-instance", "a reply names another instance than that of its call")
             .at(
-                answering(
-                    reply ->
-                        reply.outcome() == Outcome.EXECUTED && reply.session() != 0
-                            ? with(reply, Outcome.EXECUTED, reply.instance() - 1, false)
-                            : reply))
+                answering(reply ->
+                    reply.outcome() == Outcome.EXECUTED && reply.session() != 0
+                        ? with(reply, Outcome.EXECUTED, reply.instance() - 1, false)
+                        : reply))
             .huntedIn(ANY),
         breaks("busy-is-expired", "a request that finds no room is said to have expired (RULES 9)")
             .at(
-                answering(
-                    reply ->
-                        reply.outcome() == Outcome.BUSY
-                            ? with(reply, Outcome.EXPIRED, reply.instance(), false)
-                            : reply))
+                answering(reply ->
+                    reply.outcome() == Outcome.BUSY
+                        ? with(reply, Outcome.EXPIRED, reply.instance(), false)
+                        : reply))
             .huntedIn(ANY.withAdversary("client-flood")));
   }
 

@@ -62,14 +62,13 @@ final class VoteMutants {
                 "epoch-per-instance",
                 "votes are stamped with a count that starts anew with each instance")
             .at(
-                sending(
-                    (core, message) ->
-                        message instanceof Message.Write write
-                            ? new Message.Write(write.instance(), 0, write.digest())
-                            : message instanceof Message.Accept accept
-                                ? new Message.Accept(
-                                    accept.instance(), 0, accept.digest(), accept.signature())
-                                : message))
+                sending((core, message) ->
+                    message instanceof Message.Write write
+                        ? new Message.Write(write.instance(), 0, write.digest())
+                        : message instanceof Message.Accept accept
+                            ? new Message.Accept(
+                                accept.instance(), 0, accept.digest(), accept.signature())
+                            : message))
             .huntedIn(ANY),
         breaks("accept-names-no-instance", "the signature of an ACCEPT does not cover its instance")
             .in(

@@ -153,12 +153,11 @@ public record RunConfig(
     }
     return TimeDraw.apply(
         PlotDraw.of(usual)
-            .orElseGet(
-                () ->
-                    AccessDraw.apply(
-                        ContactDraw.apply(
-                            LeaseDraw.apply(
-                                StoreDraw.apply(QuietDraw.apply(StrandedDraw.apply(usual))))))));
+            .orElseGet(() ->
+                AccessDraw.apply(
+                    ContactDraw.apply(
+                        LeaseDraw.apply(
+                            StoreDraw.apply(QuietDraw.apply(StrandedDraw.apply(usual))))))));
   }
 
   /** Whether the plan has a fault of this class. */

@@ -50,15 +50,14 @@ public final class CostTable {
 
   private static void run(RunConfig config, Map<String, Type> types) {
     Simulation simulation = new Simulation(config, Variant.standard(), List.of(), null);
-    simulation.onHandled(
-        (message, nanos) -> {
-          Type type = types.computeIfAbsent(message.getClass().getSimpleName(), any -> new Type());
-          type.count++;
-          type.nanos += nanos;
-          if (type.samples.size() < SAMPLES) {
-            type.samples.add(message);
-          }
-        });
+    simulation.onHandled((message, nanos) -> {
+      Type type = types.computeIfAbsent(message.getClass().getSimpleName(), any -> new Type());
+      type.count++;
+      type.nanos += nanos;
+      if (type.samples.size() < SAMPLES) {
+        type.samples.add(message);
+      }
+    });
     simulation.run();
   }
 

@@ -38,12 +38,11 @@ final class HealthCheck {
     // Health is judged twice a second, and gives a member some seconds to answer.
     world.runTo(world.now() + 4_000_000);
     running.stream()
-        .filter(
-            node ->
-                node.isRunning()
-                    && node.health().isHealthy()
-                    && node.replicaOrNull().view().contains(node.id())
-                    && node.spareMembers() > 0)
+        .filter(node ->
+            node.isRunning()
+                && node.health().isHealthy()
+                && node.replicaOrNull().view().contains(node.id())
+                && node.spareMembers() > 0)
         .findFirst()
         .ifPresent(judge -> stopOne(cluster, judge, client));
   }

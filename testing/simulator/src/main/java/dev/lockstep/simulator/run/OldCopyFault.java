@@ -67,8 +67,7 @@ final class OldCopyFault {
         .filter(
             each -> each != node && each.isRunning() && world.config().view().contains(each.id()))
         .map(ReplicaNode::replicaOrNull)
-        .anyMatch(
-            core ->
-                core.view().contains(node.id()) && core.inspect().highestVoteOf(node.id()) > bound);
+        .anyMatch(core ->
+            core.view().contains(node.id()) && core.inspect().highestVoteOf(node.id()) > bound);
   }
 }

@@ -44,14 +44,13 @@ abstract class Plot {
 
   /** Adds a step. It acts once the condition holds and all earlier steps have acted. */
   final void when(BooleanSupplier condition, Runnable action) {
-    steps.add(
-        () -> {
-          boolean holds = condition.getAsBoolean();
-          if (holds) {
-            action.run();
-          }
-          return holds;
-        });
+    steps.add(() -> {
+      boolean holds = condition.getAsBoolean();
+      if (holds) {
+        action.run();
+      }
+      return holds;
+    });
   }
 
   /** The other members of the first view. */

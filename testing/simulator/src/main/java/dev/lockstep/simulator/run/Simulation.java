@@ -97,13 +97,12 @@ public final class Simulation {
         new StaleLeaders(cluster, clients, RunConfigDraw.stream(config.seed(), "stale leaders"));
     cluster
         .network()
-        .intercept(
-            (from, to, message) ->
-                changeFaults.onSend(from, to, message) == SimNetwork.Fate.PASS
-                        && !staleLeaders.loses(from, to, message)
-                        && !isLostByPlot(from, to, message)
-                    ? lostLocks.onSend(from, to, message)
-                    : SimNetwork.Fate.DROP);
+        .intercept((from, to, message) ->
+            changeFaults.onSend(from, to, message) == SimNetwork.Fate.PASS
+                    && !staleLeaders.loses(from, to, message)
+                    && !isLostByPlot(from, to, message)
+                ? lostLocks.onSend(from, to, message)
+                : SimNetwork.Fate.DROP);
   }
 
   private boolean isLostByPlot(int from, int to, Message message) {

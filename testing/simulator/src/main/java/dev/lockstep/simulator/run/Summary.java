@@ -51,11 +51,10 @@ public final class Summary {
     result.config().faultNames().forEach(name -> faults.merge(name, 1L, Long::sum));
     result
         .figures()
-        .forEach(
-            (name, count) -> {
-              figures.merge(name, count, Long::sum);
-              runsWith.merge(name, 1L, Long::sum);
-            });
+        .forEach((name, count) -> {
+          figures.merge(name, count, Long::sum);
+          runsWith.merge(name, 1L, Long::sum);
+        });
     if (result.violation() == null) {
       return;
     }

@@ -33,13 +33,12 @@ public final class TraceHashes {
     TreeMap<Long, String> hashes = new TreeMap<>();
     LongStream.rangeClosed(first, last)
         .parallel()
-        .forEach(
-            seed -> {
-              String hash = of(seed, restrictions);
-              synchronized (hashes) {
-                hashes.put(seed, hash);
-              }
-            });
+        .forEach(seed -> {
+          String hash = of(seed, restrictions);
+          synchronized (hashes) {
+            hashes.put(seed, hash);
+          }
+        });
     return hashes;
   }
 

@@ -116,12 +116,11 @@ public final class RawClient implements SimClient {
   /** Replicas that answered the request. */
   public List<Integer> answeredBy(Request request) {
     List<Integer> answered = new ArrayList<>();
-    replies.forEach(
-        (replica, list) -> {
-          if (list.stream().anyMatch(r -> r.requestDigest().equals(request.digest()))) {
-            answered.add(replica);
-          }
-        });
+    replies.forEach((replica, list) -> {
+      if (list.stream().anyMatch(r -> r.requestDigest().equals(request.digest()))) {
+        answered.add(replica);
+      }
+    });
     return answered;
   }
 

@@ -129,11 +129,10 @@ public final class SimCluster {
   /** No replica of this group hears one that is not in it, and the other way round. */
   public MessageRule partition(Integer... group) {
     List<Integer> members = Arrays.asList(group);
-    return drop(
-        envelope ->
-            envelope.from() < size()
-                && envelope.to() < size()
-                && members.contains(envelope.from()) != members.contains(envelope.to()));
+    return drop(envelope ->
+        envelope.from() < size()
+            && envelope.to() < size()
+            && members.contains(envelope.from()) != members.contains(envelope.to()));
   }
 
   /** From now on a crash closes links, as the death of a process does. */
@@ -200,24 +199,21 @@ public final class SimCluster {
 
   /** Until every correct replica that is up has installed the regency, or a later one. */
   public void runUntilRegency(long regency) {
-    runUntil(
-        () ->
-            group.correctNodes().stream()
-                .filter(ReplicaNode::isUp)
-                .allMatch(
-                    node ->
-                        node.replicaOrNull() != null
-                            && node.regency() >= regency
-                            && node.replicaOrNull().status().isSynced()));
+    runUntil(() ->
+        group.correctNodes().stream()
+            .filter(ReplicaNode::isUp)
+            .allMatch(node ->
+                node.replicaOrNull() != null
+                    && node.regency() >= regency
+                    && node.replicaOrNull().status().isSynced()));
   }
 
   /** Until every correct replica that is up has delivered the instance. */
   public void runUntilDelivered(long instance) {
-    runUntil(
-        () ->
-            group.correctNodes().stream()
-                .filter(ReplicaNode::isUp)
-                .allMatch(node -> node.lastDelivered() >= instance));
+    runUntil(() ->
+        group.correctNodes().stream()
+            .filter(ReplicaNode::isUp)
+            .allMatch(node -> node.lastDelivered() >= instance));
   }
 
   /** The script is over: the checkers look at the whole history. */

@@ -43,10 +43,8 @@ class DefaultsAtADistanceTest {
     LabResult small = run(Load.writes(0, 30), 0);
     LabResult large = run(new Load(0, 30, 0, 0, 1024), 0);
 
-    SITES.forEach(
-        site ->
-            assertThat(large.writes().get(site).p90() - small.writes().get(site).p90())
-                .isLessThan(5));
+    SITES.forEach(site ->
+        assertThat(large.writes().get(site).p90() - small.writes().get(site).p90()).isLessThan(5));
   }
 
   @Test

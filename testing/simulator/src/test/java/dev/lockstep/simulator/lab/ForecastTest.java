@@ -25,11 +25,10 @@ class ForecastTest {
     for (Expected row : rows()) {
       Forecast forecast =
           new Forecast(row.view(), SiteMatrix.ec2(), row.geography().replicaSites(), 0);
-      ALL.forEach(
-          site ->
-              assertThat(forecast.writeMicros(row.view().leader(0), site) / 1e3)
-                  .as("%s", row)
-                  .isCloseTo(row.millis().get(site), within(0.1)));
+      ALL.forEach(site ->
+          assertThat(forecast.writeMicros(row.view().leader(0), site) / 1e3)
+              .as("%s", row)
+              .isCloseTo(row.millis().get(site), within(0.1)));
     }
   }
 
@@ -51,20 +50,18 @@ class ForecastTest {
             .filter(row -> !Weights.heavy(row.view()).isEmpty())
             .collect(Collectors.groupingBy(row -> row.view().mode() + row.replies()));
 
-    kinds.forEach(
-        (kind, rows) -> {
-          double best =
-              rows.stream()
-                  .mapToDouble(
-                      row ->
-                          row.millis().stream().mapToDouble(Double::doubleValue).sum() / ALL.size())
-                  .min()
-                  .orElseThrow();
-          Expected any = rows.get(0);
-          Placement found =
-              Placement.best(
-                  any.view(), SiteMatrix.ec2(), any.geography().replicaSites(), ALL, Set.of());
-          assertThat(found.meanMicros() / 1e3).as(kind).isCloseTo(best, within(0.1));
-        });
+    kinds.forEach((kind, rows) -> {
+      double best =
+          rows.stream()
+              .mapToDouble(
+                  row -> row.millis().stream().mapToDouble(Double::doubleValue).sum() / ALL.size())
+              .min()
+              .orElseThrow();
+      Expected any = rows.get(0);
+      Placement found =
+          Placement.best(
+              any.view(), SiteMatrix.ec2(), any.geography().replicaSites(), ALL, Set.of());
+      assertThat(found.meanMicros() / 1e3).as(kind).isCloseTo(best, within(0.1));
+    });
   }
 }

@@ -82,13 +82,12 @@ class SelfTuningTest {
     assertThat(result.lastView().id()).isEqualTo(1);
     long[][] slowed = new long[5][5];
     IntStream.range(0, 5)
-        .forEach(
-            from ->
-                Arrays.setAll(
-                    slowed[from],
-                    to ->
-                        2 * SiteMatrix.ec2().oneWayMicros(from, to)
-                            + (from == 0 || to == 0 ? 200_000 : 0)));
+        .forEach(from ->
+            Arrays.setAll(
+                slowed[from],
+                to ->
+                    2 * SiteMatrix.ec2().oneWayMicros(from, to)
+                        + (from == 0 || to == 0 ? 200_000 : 0)));
     assertThat(forecastMillis(result.lastView(), new SiteMatrix(SiteMatrix.ec2().sites(), slowed)))
         .isLessThan(1.12 * BEST_WITH_SLOW_OREGON);
   }

@@ -40,20 +40,18 @@ class AmnesiacAcceptorTest {
     Puppet a = cluster.puppet(A);
     a.lets(any -> true);
     alice = Scenario.client(cluster, "alice");
-    a.lets(
-        said ->
-            said.is(Message.RecoverReply.class)
-                || said.instance() == I
-                    && !said.isTo(D)
-                    && !said.is(Message.Decision.class)
-                    && (said.isTo(B) || !said.is(Message.Accept.class)));
+    a.lets(said ->
+        said.is(Message.RecoverReply.class)
+            || said.instance() == I
+                && !said.isTo(D)
+                && !said.is(Message.Decision.class)
+                && (said.isTo(B) || !said.is(Message.Accept.class)));
     cluster.drop(said -> said.isTo(D) && Scenario.vote(I, 0).test(said));
     slow =
-        cluster.hold(
-            said ->
-                said.isFrom(B)
-                    && !said.is(Message.RecoverReply.class)
-                    && !Scenario.vote(I, 0).test(said));
+        cluster.hold(said ->
+            said.isFrom(B)
+                && !said.is(Message.RecoverReply.class)
+                && !Scenario.vote(I, 0).test(said));
     call = alice.submit(KvOperation.put(1, 5));
     cluster.runUntil(() -> cluster.replica(B).lastDelivered() == I);
     assertThat(Scenario.hasLocked(cluster, C, I, 0)).isTrue();

@@ -33,11 +33,10 @@ class BodyLostUnderLockTest {
     Scenario.settle(cluster);
     long i = Scenario.last(cluster) + 1;
     cluster.drop(Scenario.accept(i, 0));
-    cluster.drop(
-        said ->
-            said.isTo(LACKING)
-                && said.isFrom(0)
-                && (said.is(Message.Forwarded.class) || said.is(Message.RequestBodies.class)));
+    cluster.drop(said ->
+        said.isTo(LACKING)
+            && said.isFrom(0)
+            && (said.is(Message.Forwarded.class) || said.is(Message.RequestBodies.class)));
     var unasked =
         cluster.drop(said -> said.isFrom(LACKING) && said.is(Message.FetchRequests.class));
     KvOperation large = KvOperation.put(KvOperation.FIRST_BYZANTINE_KEY, 5).padded(500, 0);

@@ -31,10 +31,9 @@ class CorrectedCodeTest {
 
   @Test
   void itDivergesIfItExecutesTheSwitch() {
-    assertThatThrownBy(
-            () ->
-                missTheSwitch(
-                    SimCluster.withReplicas(4).variant(Broken.mutant("corrected-code-replays"))))
+    assertThatThrownBy(() ->
+            missTheSwitch(
+                SimCluster.withReplicas(4).variant(Broken.mutant("corrected-code-replays"))))
         .hasMessageContaining("I8");
   }
 

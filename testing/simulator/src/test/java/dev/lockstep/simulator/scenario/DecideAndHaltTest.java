@@ -37,12 +37,11 @@ class DecideAndHaltTest {
     Puppet a = cluster.puppet(A);
     a.lets(any -> true);
     var alice = Scenario.client(cluster, "alice");
-    a.lets(
-        said ->
-            said.instance() == I
-                && !said.isTo(D)
-                && !said.is(Message.Decision.class)
-                && (said.isTo(B) || !said.is(Message.Accept.class)));
+    a.lets(said ->
+        said.instance() == I
+            && !said.isTo(D)
+            && !said.is(Message.Decision.class)
+            && (said.isTo(B) || !said.is(Message.Accept.class)));
     cluster.drop(said -> said.isTo(D) && Scenario.vote(I, 0).test(said));
     cluster.drop(said -> said.isTo(A) && Scenario.accept(I, 0).test(said));
     cluster.drop(said -> said.isFrom(B) && Scenario.stopData(1).test(said));

@@ -38,12 +38,11 @@ class DuplicateBoundTwiceTest {
     bob = Scenario.client(cluster, "bob");
     c = Scenario.last(cluster) + 1;
     MessageRule unknownToOne =
-        cluster.hold(
-            said ->
-                said.isTo(1)
-                    && (said.isFrom(alice.endpoint())
-                        || said.is(Message.Forwarded.class)
-                        || said.is(Message.RequestBodies.class)));
+        cluster.hold(said ->
+            said.isTo(1)
+                && (said.isFrom(alice.endpoint())
+                    || said.is(Message.Forwarded.class)
+                    || said.is(Message.RequestBodies.class)));
 
     // Regency 0: the lock at c exists at 3 only.
     cluster.drop(Scenario.propose(c, 0).and(said -> said.isTo(1)));
@@ -96,11 +95,10 @@ class DuplicateBoundTwiceTest {
   @Test
   void theGroupIsStuckIfBoundValuesAreTestedForDuplicates() {
     play(Variant.standard());
-    cluster.drop(
-        said ->
-            said.message() instanceof Message.Write write
-                && write.instance() == c + 1
-                && write.regency() > 1);
+    cluster.drop(said ->
+        said.message() instanceof Message.Write write
+            && write.instance() == c + 1
+            && write.regency() > 1);
     cluster.runFor(30 * TIMEOUT);
     assertThat(Scenario.last(cluster)).isLessThanOrEqualTo(c);
     assertThat(once.hasResult()).isFalse();

@@ -40,11 +40,10 @@ class EvictedReplyTest {
     cluster.runUntil(call::isDone, 1_000_000);
     assertThat(call.hasResult()).isFalse();
     assertThat(
-            cluster.sent(
-                m ->
-                    m.isTo(alice.endpoint())
-                        && m.message() instanceof Message.Reply reply
-                        && reply.outcome() == Outcome.FORGOTTEN))
+            cluster.sent(m ->
+                m.isTo(alice.endpoint())
+                    && m.message() instanceof Message.Reply reply
+                    && reply.outcome() == Outcome.FORGOTTEN))
         .hasSizeGreaterThanOrEqualTo(3);
 
     // It was executed once, and the session goes on.

@@ -23,12 +23,11 @@ class FloodingMemberTest {
     SimCluster cluster =
         SimCluster.withReplicas(4)
             .behaves(3, Adversaries.create("member-flood"))
-            .observer(
-                (now, sighting) -> {
-                  if (sighting instanceof Sighting.Worked seen) {
-                    worked.merge(seen.peer(), seen.micros(), Math::max);
-                  }
-                })
+            .observer((now, sighting) -> {
+              if (sighting instanceof Sighting.Worked seen) {
+                worked.merge(seen.peer(), seen.micros(), Math::max);
+              }
+            })
             .start();
     ScriptedClient client = cluster.client("client");
     cluster.runUntil(client::hasSession);

@@ -59,11 +59,10 @@ class ForgedOperationTest {
     assertThat(call.result()).isZero();
     assertThat(Scenario.regency(cluster)).isEqualTo(1);
     assertThat(
-            cluster.sent(
-                said ->
-                    !said.isFrom(LEADER)
-                        && said.message() instanceof Message.Write write
-                        && write.digest().equals(forgery.digest())))
+            cluster.sent(said ->
+                !said.isFrom(LEADER)
+                    && said.message() instanceof Message.Write write
+                    && write.digest().equals(forgery.digest())))
         .isEmpty();
     cluster.runUntilDelivered(I);
     for (int replica : OTHERS) {

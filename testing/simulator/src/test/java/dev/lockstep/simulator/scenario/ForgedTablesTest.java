@@ -110,14 +110,13 @@ class ForgedTablesTest {
     private void forge() {
       ByteBuffer state = ByteBuffer.allocate(honest.stateBytes());
       List<Bytes> content = new ArrayList<>();
-      pieces.forEach(
-          (index, bytes) -> {
-            if (index < honest.statePieces().size()) {
-              state.put(bytes.array());
-            } else {
-              content.add(bytes);
-            }
-          });
+      pieces.forEach((index, bytes) -> {
+        if (index < honest.statePieces().size()) {
+          state.put(bytes.array());
+        } else {
+          content.add(bytes);
+        }
+      });
       byte[] whole = withoutReplies(state.flip());
       List<Digest> digests = new ArrayList<>();
       for (int at = 0; at < whole.length; at += PIECE) {

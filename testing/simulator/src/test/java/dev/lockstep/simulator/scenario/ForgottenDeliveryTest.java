@@ -44,11 +44,10 @@ class ForgottenDeliveryTest {
     // X hears the proposal only when the others have accepted it.
     var late = cluster.hold(m -> m.isTo(X) && m.is(Message.Propose.class));
     // Y hears of no vote and of no decision.
-    cluster.drop(
-        m ->
-            m.isTo(Y)
-                && m.instance() >= t
-                && (m.is(Message.Accept.class) || m.is(Message.Decision.class)));
+    cluster.drop(m ->
+        m.isTo(Y)
+            && m.instance() >= t
+            && (m.is(Message.Accept.class) || m.is(Message.Decision.class)));
     Call write = alice.submit(KvOperation.put(1, 5));
     cluster.runUntil(() -> cluster.replica(A).lastDelivered() == t);
     late.release();

@@ -38,23 +38,21 @@ class GapBelowTheNewViewTest {
 
     // What those who are ahead say of c+1 and c+2 stays among them.
     long c = Scenario.last(cluster) + 1;
-    cluster.drop(
-        said ->
-            said.from() < cluster.size()
-                && said.to() < cluster.size()
-                && !isAhead(said.to())
-                && said.instance() > c
-                && !said.is(Message.Propose.class)
-                && !said.is(Message.Write.class));
-    cluster.drop(
-        said ->
-            said.from() < cluster.size()
-                && said.to() < cluster.size()
-                && isAhead(said.from())
-                && !isAhead(said.to())
-                && (said.is(Message.StopData.class)
-                    || said.is(Message.Decision.class)
-                    || said.is(Message.Write.class) && said.instance() == c + 2));
+    cluster.drop(said ->
+        said.from() < cluster.size()
+            && said.to() < cluster.size()
+            && !isAhead(said.to())
+            && said.instance() > c
+            && !said.is(Message.Propose.class)
+            && !said.is(Message.Write.class));
+    cluster.drop(said ->
+        said.from() < cluster.size()
+            && said.to() < cluster.size()
+            && isAhead(said.from())
+            && !isAhead(said.to())
+            && (said.is(Message.StopData.class)
+                || said.is(Message.Decision.class)
+                || said.is(Message.Write.class) && said.instance() == c + 2));
     manager.ask(
         ViewChange.of(manager.view())
             .withMember(new Member(4, 1))

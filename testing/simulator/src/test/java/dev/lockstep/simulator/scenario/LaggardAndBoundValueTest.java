@@ -36,12 +36,11 @@ class LaggardAndBoundValueTest {
     var alice = Scenario.client(cluster, "alice");
     cluster.drop(Scenario.accept(I + 1, 0));
     unheard =
-        cluster.hold(
-            said ->
-                said.isTo(LAGGARD)
-                    && (Scenario.regency(said) == 0
-                        || said.is(Message.Decision.class)
-                        || said.is(Message.Value.class)));
+        cluster.hold(said ->
+            said.isTo(LAGGARD)
+                && (Scenario.regency(said) == 0
+                    || said.is(Message.Decision.class)
+                    || said.is(Message.Value.class)));
     Call before = alice.submit(KvOperation.put(1, 4));
     cluster.runUntil(before::hasResult);
     call = alice.submit(KvOperation.put(1, 5));

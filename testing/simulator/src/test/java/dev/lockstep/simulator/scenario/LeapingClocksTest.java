@@ -121,21 +121,20 @@ class LeapingClocksTest {
             .withPushes()
             .joiners(1)
             .variant(variant)
-            .limits(
-                usual ->
-                    new Limits(
-                        usual.batchRequests(),
-                        usual.batchBytes(),
-                        usual.requestBytes(),
-                        usual.sessionWindow(),
-                        usual.clientInFlight(),
-                        usual.sessionsPerClient(),
-                        usual.sessions(),
-                        usual.replyCacheBytes(),
-                        sessionMicros,
-                        usual.openBoundMicros(),
-                        usual.clockBoundMicros(),
-                        usual.authentication()))
+            .limits(usual ->
+                new Limits(
+                    usual.batchRequests(),
+                    usual.batchBytes(),
+                    usual.requestBytes(),
+                    usual.sessionWindow(),
+                    usual.clientInFlight(),
+                    usual.sessionsPerClient(),
+                    usual.sessions(),
+                    usual.replyCacheBytes(),
+                    sessionMicros,
+                    usual.openBoundMicros(),
+                    usual.clockBoundMicros(),
+                    usual.authentication()))
             .start();
     cluster.change(change -> change.withRules(RulesVersion.FOURTH));
     write();

@@ -76,11 +76,10 @@ class LogShorterThanVotesTest {
 
     final MessageRule hearsNothing = cluster.drop(m -> m.isTo(UNAWARE) && m.instance() == 4);
     final MessageRule hearsNoAccept =
-        cluster.drop(
-            m ->
-                !m.isTo(DECIDER)
-                    && m.instance() == 4
-                    && (m.is(Message.Accept.class) || m.is(Message.Decision.class)));
+        cluster.drop(m ->
+            !m.isTo(DECIDER)
+                && m.instance() == 4
+                && (m.is(Message.Accept.class) || m.is(Message.Decision.class)));
     Call third = alice.submit(KvOperation.put(1, 30));
     cluster.runUntil(() -> cluster.replica(DECIDER).lastDelivered() == 4);
     cluster.replica(DECIDER).crash();

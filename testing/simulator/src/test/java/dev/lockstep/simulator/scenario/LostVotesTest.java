@@ -133,21 +133,19 @@ class LostVotesTest {
       SimCluster cluster, long instance, int unaware) {
     return List.of(
         cluster.drop(m -> m.isTo(unaware) && m.instance() == instance),
-        cluster.drop(
-            m ->
-                !m.isTo(DECIDER)
-                    && m.instance() == instance
-                    && (m.is(Message.Accept.class) || m.is(Message.Decision.class))));
+        cluster.drop(m ->
+            !m.isTo(DECIDER)
+                && m.instance() == instance
+                && (m.is(Message.Accept.class) || m.is(Message.Decision.class))));
   }
 
   /** From now on the decider only answers replicas that lost their votes; the rest goes on. */
   private static void onlyHelpFromDecider(SimCluster cluster, List<MessageRule> before) {
     before.forEach(MessageRule::stop);
-    cluster.drop(
-        m ->
-            (m.isFrom(DECIDER) || m.isTo(DECIDER))
-                && !m.is(Message.Recover.class)
-                && !m.is(Message.RecoverReply.class));
+    cluster.drop(m ->
+        (m.isFrom(DECIDER) || m.isTo(DECIDER))
+            && !m.is(Message.Recover.class)
+            && !m.is(Message.RecoverReply.class));
   }
 
   /**
@@ -162,10 +160,9 @@ class LostVotesTest {
     cluster.runUntil(alice::hasSession);
     MessageRule noAccepts = cluster.drop(m -> m.is(Message.Accept.class));
     Call call = alice.submit(KvOperation.put(1, 10));
-    cluster.runUntil(
-        () ->
-            cluster.replica(1).records().stream()
-                .anyMatch(r -> r instanceof Record.Locked locked && locked.instance() == 2));
+    cluster.runUntil(() ->
+        cluster.replica(1).records().stream()
+            .anyMatch(r -> r instanceof Record.Locked locked && locked.instance() == 2));
     cluster.replica(1).cutPower();
     noAccepts.stop();
     cluster.replica(1).restart();

@@ -64,19 +64,15 @@ class OmittedViewKeepsVotesTest {
     MessageRule behind = cluster.drop(m -> m.isTo(D) && m.is(Message.Decision.class));
     MessageRule offers = cluster.drop(m -> m.isTo(D) && !m.isFrom(B) && m.is(Message.Offers.class));
     MessageRule newest =
-        cluster.drop(
-            m ->
-                m.isTo(D)
-                    && m.message() instanceof Message.Offers o
-                    && o.offers().stream().anyMatch(each -> each.instance() >= t));
+        cluster.drop(m ->
+            m.isTo(D)
+                && m.message() instanceof Message.Offers o
+                && o.offers().stream().anyMatch(each -> each.instance() >= t));
     Scenario.serve(cluster, alice, (int) (first + 8 - Scenario.last(cluster)));
     assertThat(cluster.sent(Scenario.write(t, 0).and(m -> m.isFrom(D)))).as("D wrote").isNotEmpty();
     Batch.Header h = Scenario.proposal(cluster.sent(), t, 0).batch().header();
-    cluster.drop(
-        m ->
-            m.isTo(D)
-                && m.message() instanceof Message.Propose p
-                && !p.batch().references().isEmpty());
+    cluster.drop(m ->
+        m.isTo(D) && m.message() instanceof Message.Propose p && !p.batch().references().isEmpty());
     until(cluster, newest, t, Event.TRANSFER_INSTALLED);
     uncertified.stop();
     behind.stop();

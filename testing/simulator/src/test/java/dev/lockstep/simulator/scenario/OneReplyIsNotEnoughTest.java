@@ -52,11 +52,10 @@ class OneReplyIsNotEnoughTest {
     long before = cluster.replica(0).lastDelivered();
 
     MessageRule behind =
-        cluster.drop(
-            m ->
-                !m.isTo(0)
-                    && m.instance() > before
-                    && (m.is(Message.Accept.class) || m.is(Message.Decision.class)));
+        cluster.drop(m ->
+            !m.isTo(0)
+                && m.instance() > before
+                && (m.is(Message.Accept.class) || m.is(Message.Decision.class)));
     MessageRule notAsked = cluster.drop(m -> m.isTo(0) && m.isFrom(reader.endpoint()));
     Call write = writer.submit(KvOperation.put(1, 20));
     cluster.runUntil(() -> cluster.replica(0).lastDelivered() == before + 1);

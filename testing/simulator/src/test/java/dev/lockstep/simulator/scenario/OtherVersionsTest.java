@@ -29,13 +29,12 @@ class OtherVersionsTest {
 
   @Test
   void itStopsIfItExecutesWhatAPeerStillServes() {
-    assertThatThrownBy(
-            () ->
-                emptyAReplicaAfterASwitch(
-                    SimCluster.withReplicas(4)
-                        .seed(SUCCEEDING)
-                        .variant(Broken.mutant("old-history-executed")),
-                    2))
+    assertThatThrownBy(() ->
+            emptyAReplicaAfterASwitch(
+                SimCluster.withReplicas(4)
+                    .seed(SUCCEEDING)
+                    .variant(Broken.mutant("old-history-executed")),
+                2))
         .hasMessageContaining("needs version 1");
   }
 

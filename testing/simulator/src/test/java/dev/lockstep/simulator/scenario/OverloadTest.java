@@ -91,13 +91,10 @@ class OverloadTest {
 
     // The leader never hears of the victim's request.
     victim.cannotReach(0);
-    cluster.drop(
-        m ->
-            m.isTo(0)
-                && m.message() instanceof Message.Forwarded forwarded
-                && forwarded.requests().stream()
-                    .map(Request::client)
-                    .anyMatch(victim.id()::equals));
+    cluster.drop(m ->
+        m.isTo(0)
+            && m.message() instanceof Message.Forwarded forwarded
+            && forwarded.requests().stream().map(Request::client).anyMatch(victim.id()::equals));
     Call call = victim.submit(KvOperation.put(1, 10));
     final long since = cluster.now();
     while (!call.isDone()) {

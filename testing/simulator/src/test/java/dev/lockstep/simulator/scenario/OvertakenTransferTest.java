@@ -59,11 +59,10 @@ class OvertakenTransferTest {
     cut.stop();
 
     pieces =
-        cluster.hold(
-            said ->
-                said.message() instanceof Message.Piece piece
-                    && piece.bytes().length() > 0
-                    && said.isTo(R));
+        cluster.hold(said ->
+            said.message() instanceof Message.Piece piece
+                && piece.bytes().length() > 0
+                && said.isTo(R));
     MessageRule notYet = cluster.hold(said -> said.isFrom(Y) && said.isTo(R));
     cluster.runUntil(() -> !pieces.taken().isEmpty(), SECOND);
     notYet.release();

@@ -54,9 +54,8 @@ class PausedBeyondTheClockBoundTest {
     final long last = cluster.replica(0).lastDelivered();
 
     Call call = alice.submit(KvOperation.put(1, 10));
-    cluster.runUntil(
-        () ->
-            cluster.sent(m -> m.is(Message.Accept.class) && m.instance() == last + 1).size() >= 3);
+    cluster.runUntil(() ->
+        cluster.sent(m -> m.is(Message.Accept.class) && m.instance() == last + 1).size() >= 3);
     final long proposedBefore = cluster.wallClock();
     pauseAll(cluster);
     cluster.runUntil(call::isDone, 2_000_000);

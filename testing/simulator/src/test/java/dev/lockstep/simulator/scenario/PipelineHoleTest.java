@@ -47,10 +47,9 @@ class PipelineHoleTest {
     cluster.runUntil(() -> !cluster.sent(Scenario.propose(c + 1, 0)).isEmpty());
     third = carol.submit(KvOperation.put(3, 3));
     for (int replica : SURVIVORS) {
-      cluster.runUntil(
-          () ->
-              Scenario.hasLocked(cluster, replica, c, 0)
-                  && Scenario.hasLocked(cluster, replica, c + 2, 0));
+      cluster.runUntil(() ->
+          Scenario.hasLocked(cluster, replica, c, 0)
+              && Scenario.hasLocked(cluster, replica, c + 2, 0));
     }
     cluster.runUntil(
         () -> !cluster.sent(Scenario.write(c + 1, 0).and(said -> said.isFrom(1))).isEmpty());

@@ -42,9 +42,8 @@ class PrefixNormalisedAwayTest {
     Puppet a = cluster.puppet(A);
     a.lets(any -> true);
     var alice = Scenario.client(cluster, "alice");
-    a.lets(
-        said ->
-            Scenario.write(I, 0).test(said) || (said.isTo(B) && Scenario.accept(I, 0).test(said)));
+    a.lets(said ->
+        Scenario.write(I, 0).test(said) || (said.isTo(B) && Scenario.accept(I, 0).test(said)));
     cluster.drop(said -> said.isTo(D) && Scenario.vote(I, 0).or(Scenario.propose(I, 0)).test(said));
     decisions = cluster.hold(Scenario.decision());
     call = alice.submit(KvOperation.put(1, 5));

@@ -28,10 +28,9 @@ class RestartedLeaderTest {
     ScriptedClient alice = Scenario.client(cluster, "alice");
     final long t = cluster.replica(A).lastDelivered() + 1;
     cluster.drop(m -> m.isFrom(A) && (m.isTo(B) || m.isTo(C)));
-    cluster.drop(
-        m ->
-            m.isFrom(B)
-                && (m.instance() >= t || m.is(Message.Sync.class) || m.is(Message.Status.class)));
+    cluster.drop(m ->
+        m.isFrom(B)
+            && (m.instance() >= t || m.is(Message.Sync.class) || m.is(Message.Status.class)));
     Call write = alice.submit(KvOperation.put(1, 5));
     cluster.runUntil(() -> cluster.replica(B).regency() == 1 && cluster.replica(B).isSynced());
     cluster.runFor(10_000);

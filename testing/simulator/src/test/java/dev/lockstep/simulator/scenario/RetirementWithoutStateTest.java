@@ -23,12 +23,11 @@ class RetirementWithoutStateTest {
             .joiners(1)
             .checkpoints(4, 256)
             .budgets(new Budgets(some.peerRequests(), some.peerBytes(), 1, some.transferBytes()))
-            .tracer(
-                line -> {
-                  if (line.contains("retires")) {
-                    retired.add(line);
-                  }
-                })
+            .tracer(line -> {
+              if (line.contains("retires")) {
+                retired.add(line);
+              }
+            })
             .start();
     ScriptedClient alice = Scenario.client(cluster, "alice");
     cluster.follow(4);

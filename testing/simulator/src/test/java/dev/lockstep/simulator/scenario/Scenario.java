@@ -186,11 +186,10 @@ final class Scenario {
 
   static boolean hasLocked(SimCluster cluster, int replica, long instance, long regency) {
     return cluster.replica(replica).records().stream()
-        .anyMatch(
-            record ->
-                record instanceof Record.Locked locked
-                    && locked.instance() == instance
-                    && locked.regency() == regency);
+        .anyMatch(record ->
+            record instanceof Record.Locked locked
+                && locked.instance() == instance
+                && locked.regency() == regency);
   }
 
   // ---- what a Byzantine replica makes up

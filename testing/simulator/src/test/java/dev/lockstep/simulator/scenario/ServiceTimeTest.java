@@ -83,11 +83,10 @@ class ServiceTimeTest {
             .start();
     cluster
         .puppet(0)
-        .lets(
-            said ->
-                !(said.message() instanceof Message.Stop)
-                    && !(said.message() instanceof Message.Propose propose
-                        && propose.batch().references().isEmpty()));
+        .lets(said ->
+            !(said.message() instanceof Message.Stop)
+                && !(said.message() instanceof Message.Propose propose
+                    && propose.batch().references().isEmpty()));
     Delivery set = write(cluster);
     cluster.replica(0).setClock(clockOff);
     cluster.runFor(3 * SECOND);

@@ -128,16 +128,14 @@ class SessionsOutliveOutagesTest {
 
     // Regency 0: nobody hears the proposal at 2; at 3, only replica 3 locks.
     MessageRule noTwo =
-        cluster.drop(
-            m ->
-                m.message() instanceof Message.Propose propose
-                    && propose.instance() == 2
-                    && propose.regency() == 0);
+        cluster.drop(m ->
+            m.message() instanceof Message.Propose propose
+                && propose.instance() == 2
+                && propose.regency() == 0);
     MessageRule lockAtThree =
-        cluster.drop(
-            m ->
-                m.instance() == 3
-                    && (m.is(Message.Accept.class) || m.is(Message.Write.class) && !m.isTo(3)));
+        cluster.drop(m ->
+            m.instance() == 3
+                && (m.is(Message.Accept.class) || m.is(Message.Write.class) && !m.isTo(3)));
     bob.sendToAll(bob.request(1, KvOperation.put(1_000, 1)));
     cluster.runUntil(() -> !noTwo.taken().isEmpty());
     Request open =
@@ -152,10 +150,9 @@ class SessionsOutliveOutagesTest {
     // Regency 1, without replica 3: only replica 2 locks at 2.
     MessageRule withoutThree = cluster.isolate(3);
     MessageRule lockAtTwo =
-        cluster.drop(
-            m ->
-                m.instance() == 2
-                    && (m.is(Message.Accept.class) || m.is(Message.Write.class) && !m.isTo(2)));
+        cluster.drop(m ->
+            m.instance() == 2
+                && (m.is(Message.Accept.class) || m.is(Message.Write.class) && !m.isTo(2)));
     cluster.runUntil(() -> isLocked(cluster, 2, 2, 1));
 
     // Regency 2, without the votes of replica 0.
@@ -182,11 +179,10 @@ class SessionsOutliveOutagesTest {
 
   private static boolean isLocked(SimCluster cluster, int replica, long instance, long regency) {
     return cluster.replica(replica).records().stream()
-        .anyMatch(
-            record ->
-                record instanceof Record.Locked locked
-                    && locked.instance() == instance
-                    && locked.regency() == regency);
+        .anyMatch(record ->
+            record instanceof Record.Locked locked
+                && locked.instance() == instance
+                && locked.regency() == regency);
   }
 
   private static Reply last(List<Reply> replies) {

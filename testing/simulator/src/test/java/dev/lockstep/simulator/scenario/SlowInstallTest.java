@@ -106,12 +106,11 @@ class SlowInstallTest {
     stallDiskAfterInstall(8 * SECOND);
     serveFor(SECOND / 10);
     MessageRule backlog =
-        cluster.drop(
-            said ->
-                said.isTo(C)
-                    && !said.is(Message.Status.class)
-                    && !said.is(Message.Fetched.class)
-                    && !said.is(Message.Offers.class));
+        cluster.drop(said ->
+            said.isTo(C)
+                && !said.is(Message.Status.class)
+                && !said.is(Message.Fetched.class)
+                && !said.is(Message.Offers.class));
     MessageRule questions =
         cluster.drop(said -> said.isTo(source) && said.is(Message.FetchDecisions.class));
     serveFor(9 * SECOND);
@@ -144,11 +143,10 @@ class SlowInstallTest {
   private int chooseSource(SimClusterBuilder builder) {
     fallBehind(builder);
     MessageRule questions =
-        cluster.hold(
-            said ->
-                said.isFrom(C)
-                    && said.message() instanceof Message.FetchPiece fetch
-                    && fetch.instance() <= Scenario.last(cluster));
+        cluster.hold(said ->
+            said.isFrom(C)
+                && said.message() instanceof Message.FetchPiece fetch
+                && fetch.instance() <= Scenario.last(cluster));
     cluster.runUntil(() -> !questions.taken().isEmpty(), SECOND);
     int source = questions.taken().get(0).to();
     questions.release();

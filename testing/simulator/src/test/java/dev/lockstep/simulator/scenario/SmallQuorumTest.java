@@ -110,10 +110,9 @@ class SmallQuorumTest {
     assertThat(cluster.replica(LEADER).count(Event.BAD_STOPDATA)).isEqualTo(1);
     assertThat(cluster.sent(Scenario.sync(1)))
         .isNotEmpty()
-        .allSatisfy(
-            said ->
-                assertThat(((Message.Sync) said.message()).entries())
-                    .noneMatch(entry -> entry.core().replica() == A));
+        .allSatisfy(said ->
+            assertThat(((Message.Sync) said.message()).entries())
+                .noneMatch(entry -> entry.core().replica() == A));
     cluster.runUntil(call::hasResult, SECOND);
     cluster.finish();
   }

@@ -105,9 +105,8 @@ class StalledTransferTest {
     install(mutant.isEmpty() ? builder : builder.variant(Broken.mutant(mutant)).unchecked(), 100);
     cluster
         .puppet(3)
-        .lets(
-            said ->
-                !said.isTo(2) && !said.is(Message.Certify.class) && !said.is(Message.Views.class));
+        .lets(said ->
+            !said.isTo(2) && !said.is(Message.Certify.class) && !said.is(Message.Views.class));
   }
 
   @Test
@@ -178,19 +177,17 @@ class StalledTransferTest {
     cluster.runFor(SECOND / 5);
     final long last = cluster.replica(0).lastDelivered() + WINDOW;
     final MessageRule slow =
-        cluster.drop(
-            said ->
-                said.is(Message.Stop.class)
-                    || said.isTo(3) && said.is(Message.Offers.class) && said.from() < 5
-                    || said.isTo(4) && said.from() >= 0 && said.from() < 3);
+        cluster.drop(said ->
+            said.is(Message.Stop.class)
+                || said.isTo(3) && said.is(Message.Offers.class) && said.from() < 5
+                || said.isTo(4) && said.from() >= 0 && said.from() < 3);
     for (int id : liars) {
       cluster
           .puppet(id)
-          .lets(
-              said ->
-                  said.isTo(4)
-                      ? Scenario.givesState(said)
-                      : said.to() >= 3 || said.is(Message.Write.class));
+          .lets(said ->
+              said.isTo(4)
+                  ? Scenario.givesState(said)
+                  : said.to() >= 3 || said.is(Message.Write.class));
     }
     for (int i = 0; i < WINDOW; i++) {
       calls.add(alice.submit(KvOperation.add(7, 1)));

@@ -45,13 +45,12 @@ class SteadyCatchUpTest {
     Puppet liar = cluster.puppet(D);
     liar.lets(said -> !said.isTo(C));
     installAState();
-    cluster.drop(
-        said -> {
-          if (said.isFrom(1 - source) && said.message() instanceof Message.Offers offers) {
-            echo = offers.offers().isEmpty() ? echo : offers.offers().subList(0, 1);
-          }
-          return false;
-        });
+    cluster.drop(said -> {
+      if (said.isFrom(1 - source) && said.message() instanceof Message.Offers offers) {
+        echo = offers.offers().isEmpty() ? echo : offers.offers().subList(0, 1);
+      }
+      return false;
+    });
 
     long begin = cluster.now();
     while (count(Event.TRANSFER_DONE) == 0 && cluster.now() < begin + 30 * SECOND) {
@@ -104,15 +103,14 @@ class SteadyCatchUpTest {
     alice = Scenario.client(cluster, "alice");
     cluster.replica(C).crash();
     Scenario.serve(cluster, alice, 2100);
-    cluster.drop(
-        said -> {
-          if (said.isTo(C) && said.is(Message.ManifestOf.class)) {
-            source = said.from();
-          }
-          return said.isTo(C)
-              && (said.is(Message.Decision.class)
-                  || said.message() instanceof Message.Fetched end && end.next() > end.from());
-        });
+    cluster.drop(said -> {
+      if (said.isTo(C) && said.is(Message.ManifestOf.class)) {
+        source = said.from();
+      }
+      return said.isTo(C)
+          && (said.is(Message.Decision.class)
+              || said.message() instanceof Message.Fetched end && end.next() > end.from());
+    });
     cluster.replica(C).restart();
     cluster.runUntil(() -> count(Event.TRANSFER_INSTALLED) == 1, 5 * SECOND);
   }

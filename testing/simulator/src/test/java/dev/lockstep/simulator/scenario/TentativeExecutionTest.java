@@ -117,13 +117,12 @@ class TentativeExecutionTest {
     cluster.drop(Scenario.stopData(1).and(said -> said.isFrom(0)));
     cluster.drop(Scenario.stopData(2).and(said -> said.isFrom(1)));
     Call call = alice.submit(KvOperation.put(1, 5));
-    cluster.runUntil(
-        () ->
-            cluster.sent(said -> said.is(TentativeReply.class)).stream()
-                    .map(Envelope::from)
-                    .distinct()
-                    .count()
-                == 3);
+    cluster.runUntil(() ->
+        cluster.sent(said -> said.is(TentativeReply.class)).stream()
+                .map(Envelope::from)
+                .distinct()
+                .count()
+            == 3);
     cluster.runFor(5_000);
     return call;
   }

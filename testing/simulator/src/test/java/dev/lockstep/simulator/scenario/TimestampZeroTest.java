@@ -38,12 +38,11 @@ class TimestampZeroTest {
     Puppet a = cluster.puppet(A);
     a.lets(any -> true);
     var alice = Scenario.client(cluster, "alice");
-    a.lets(
-        said ->
-            said.instance() == I
-                && !said.isTo(D)
-                && !said.is(Message.Decision.class)
-                && (said.isTo(B) || !said.is(Message.Accept.class)));
+    a.lets(said ->
+        said.instance() == I
+            && !said.isTo(D)
+            && !said.is(Message.Decision.class)
+            && (said.isTo(B) || !said.is(Message.Accept.class)));
     cluster.drop(said -> said.isTo(D) && Scenario.vote(I, 0).test(said));
     slow = cluster.hold(said -> said.isFrom(B) && !Scenario.vote(I, 0).test(said));
     call = alice.submit(KvOperation.put(1, 5));

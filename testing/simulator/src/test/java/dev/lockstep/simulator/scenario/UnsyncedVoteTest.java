@@ -27,14 +27,12 @@ class UnsyncedVoteTest {
 
   @Test
   void theDecisionIsLostIfTheLeaderCountsItsUnsyncedVote() {
-    assertThatThrownBy(
-            () ->
-                cutThePowerOfTheLeader(
-                    builder ->
-                        builder
-                            .variant(Broken.mutant("own-vote-before-durable"))
-                            .unchecked()
-                            .observer(new AgreementChecker())))
+    assertThatThrownBy(() ->
+            cutThePowerOfTheLeader(builder ->
+                builder
+                    .variant(Broken.mutant("own-vote-before-durable"))
+                    .unchecked()
+                    .observer(new AgreementChecker())))
         .isInstanceOf(Violation.class)
         .hasMessageContaining("I1: instance 3");
   }

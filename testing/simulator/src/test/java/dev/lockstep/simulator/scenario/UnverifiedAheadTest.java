@@ -82,10 +82,9 @@ class UnverifiedAheadTest {
 
     // For a while the network is too slow for a leader change, and for offers of A and B to C.
     final MessageRule slow =
-        cluster.drop(
-            said ->
-                said.is(Message.Stop.class)
-                    || said.is(Message.Offers.class) && said.isTo(C) && !said.isFrom(D));
+        cluster.drop(said ->
+            said.is(Message.Stop.class)
+                || said.is(Message.Offers.class) && said.isTo(C) && !said.isFrom(D));
     liar.lets(said -> said.is(Message.Write.class) || said.isTo(C) || Scenario.givesState(said));
     for (int i = 0; i < WINDOW; i++) {
       calls.add(alice.submit(KvOperation.add(7, 1)));

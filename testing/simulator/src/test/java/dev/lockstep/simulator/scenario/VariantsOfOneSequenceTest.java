@@ -53,9 +53,8 @@ class VariantsOfOneSequenceTest {
     }
     assertThat(client.answeredBy(y)).containsExactly(0, 1, 2, 3);
     assertThat(client.repliesOf(1))
-        .anyMatch(
-            reply ->
-                reply.requestDigest().equals(x.digest()) && reply.outcome() == Outcome.CONFLICT);
+        .anyMatch(reply ->
+            reply.requestDigest().equals(x.digest()) && reply.outcome() == Outcome.CONFLICT);
     cluster.finish();
   }
 

@@ -53,12 +53,11 @@ class VouchingTest {
 
     // Replica 2 hears of the request late, both from the client and from the others.
     MessageRule slow =
-        cluster.hold(
-            m ->
-                m.isTo(2)
-                    && (m.isFrom(alice.endpoint())
-                        || m.is(Message.Vouched.class)
-                        || m.is(Message.Forwarded.class)));
+        cluster.hold(m ->
+            m.isTo(2)
+                && (m.isFrom(alice.endpoint())
+                    || m.is(Message.Vouched.class)
+                    || m.is(Message.Forwarded.class)));
     Call call = alice.submit(KvOperation.put(1, 10));
     cluster.runUntil(() -> !cluster.sent(m -> m.instance() == last + 1).isEmpty());
     Message.Propose propose =

@@ -27,10 +27,9 @@ class WithheldFillersTest {
         SimCluster.withReplicas(4).window(8).joiners(1).puppet(0).variant(variant).start();
     cluster
         .puppet(0)
-        .lets(
-            said ->
-                !(said.message() instanceof Message.Propose propose
-                    && propose.batch().references().isEmpty()));
+        .lets(said ->
+            !(said.message() instanceof Message.Propose propose
+                && propose.batch().references().isEmpty()));
     SimManager manager = cluster.manager();
     cluster.runFor(SECOND);
 

@@ -87,14 +87,13 @@ public record Misbehaviour(UnaryOperator<Actions> interceptor, RequestVerifier r
    * changes with every instance, so that neither value has a quorum for long.
    */
   public static Misbehaviour equivocate() {
-    return new Misbehaviour(
-        world ->
-            new OtherProposal(world) {
-              @Override
-              Batch batchFor(int peer, Batch truth) {
-                return (peer + truth.instance()) % 2 == 0 ? truth : later(truth);
-              }
-            });
+    return new Misbehaviour(world ->
+        new OtherProposal(world) {
+          @Override
+          Batch batchFor(int peer, Batch truth) {
+            return (peer + truth.instance()) % 2 == 0 ? truth : later(truth);
+          }
+        });
   }
 
   private static Batch later(Batch batch) {
@@ -148,14 +147,13 @@ public record Misbehaviour(UnaryOperator<Actions> interceptor, RequestVerifier r
 
   /** Tells every client a wrong result. */
   public static Misbehaviour falseReplies() {
-    return new Misbehaviour(
-        world ->
-            new Passing(world) {
-              @Override
-              public void reply(ClientId client, Message.ToClient message) {
-                world.reply(client, message instanceof Message.Reply reply ? lie(reply) : message);
-              }
-            });
+    return new Misbehaviour(world ->
+        new Passing(world) {
+          @Override
+          public void reply(ClientId client, Message.ToClient message) {
+            world.reply(client, message instanceof Message.Reply reply ? lie(reply) : message);
+          }
+        });
   }
 
   private static Message.Reply lie(Message.Reply truth) {
@@ -185,14 +183,13 @@ public record Misbehaviour(UnaryOperator<Actions> interceptor, RequestVerifier r
 
   /** Votes for what was proposed towards peers with even ids, and for nonsense towards others. */
   public static Misbehaviour doubleVote() {
-    return new Misbehaviour(
-        world ->
-            new Passing(world) {
-              @Override
-              public void send(int to, Message.ReplicaMessage message) {
-                world.send(to, to % 2 == 0 ? message : otherVote(message));
-              }
-            });
+    return new Misbehaviour(world ->
+        new Passing(world) {
+          @Override
+          public void send(int to, Message.ReplicaMessage message) {
+            world.send(to, to % 2 == 0 ? message : otherVote(message));
+          }
+        });
   }
 
   private static Message.ReplicaMessage otherVote(Message.ReplicaMessage message) {
@@ -217,14 +214,13 @@ public record Misbehaviour(UnaryOperator<Actions> interceptor, RequestVerifier r
 
   /** Hears everything and says nothing, to nobody. */
   public static Misbehaviour mute() {
-    return new Misbehaviour(
-        world ->
-            new Passing(world) {
-              @Override
-              public void send(int to, Message.ReplicaMessage message) {}
+    return new Misbehaviour(world ->
+        new Passing(world) {
+          @Override
+          public void send(int to, Message.ReplicaMessage message) {}
 
-              @Override
-              public void reply(ClientId client, Message.ToClient message) {}
-            });
+          @Override
+          public void reply(ClientId client, Message.ToClient message) {}
+        });
   }
 }

@@ -461,9 +461,8 @@ public final class ProcessCluster implements AutoCloseable {
   public void close() {
     CompletableFuture.allOf(
             proxies.stream()
-                .map(
-                    proxy ->
-                        CompletableFuture.runAsync(proxy::close, task -> new Thread(task).start()))
+                .map(proxy ->
+                    CompletableFuture.runAsync(proxy::close, task -> new Thread(task).start()))
                 .toArray(CompletableFuture<?>[]::new))
         .join();
     clientLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();

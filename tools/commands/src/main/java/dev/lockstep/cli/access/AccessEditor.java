@@ -69,10 +69,9 @@ public final class AccessEditor {
               .manager()
               .view()
               .access()
-              .orElseThrow(
-                  () ->
-                      new CommandFailure(
-                          "the group has no access policy yet; run 'lockstep upgrade DIR' first"));
+              .orElseThrow(() ->
+                  new CommandFailure(
+                      "the group has no access policy yet; run 'lockstep upgrade DIR' first"));
       try {
         if (edit.apply(before).equals(before)) {
           group.say("The group has that already.");

@@ -39,12 +39,10 @@ public final class AccessText {
                   each.replicas().isEmpty() ? "no replica" : "replicas " + each.replicas(),
                   each.roles().contains(Names.ALL) ? "all roles" : "the roles " + each.roles()));
       each.authorities()
-          .forEach(
-              own ->
-                  lines.add(
-                      "organisation %s: authority %s until %s"
-                          .formatted(
-                              each.name(), Organisations.identity(own), time(own.endMicros()))));
+          .forEach(own ->
+              lines.add(
+                  "organisation %s: authority %s until %s"
+                      .formatted(each.name(), Organisations.identity(own), time(own.endMicros()))));
       if (each.sealingKey().length() > 0) {
         lines.add("organisation %s: sealing key %s".formatted(each.name(), sealingKey(each)));
       }
@@ -65,37 +63,33 @@ public final class AccessText {
     return Json.fields(
         "organisations",
         access.organisations().stream()
-            .map(
-                each ->
-                    Json.fields(
-                        "name",
-                        each.name(),
-                        "replicas",
-                        each.replicas(),
-                        "roles",
-                        each.roles(),
-                        "sealingKey",
-                        sealingKey(each),
-                        "authorities",
-                        each.authorities().stream()
-                            .map(own -> Organisations.identity(own).toString())
-                            .toList()))
+            .map(each ->
+                Json.fields(
+                    "name",
+                    each.name(),
+                    "replicas",
+                    each.replicas(),
+                    "roles",
+                    each.roles(),
+                    "sealingKey",
+                    sealingKey(each),
+                    "authorities",
+                    each.authorities().stream()
+                        .map(own -> Organisations.identity(own).toString())
+                        .toList()))
             .toList(),
         "rules",
         access.rules().stream()
-            .map(
-                rule ->
-                    Json.fields(
-                        "for",
-                        rule.subject(),
-                        "rights",
-                        rule.rights(),
-                        "prefix",
-                        AccessRule.escaped(rule.prefix().array()),
-                        "except",
-                        rule.except().stream()
-                            .map(each -> AccessRule.escaped(each.array()))
-                            .toList()))
+            .map(rule ->
+                Json.fields(
+                    "for",
+                    rule.subject(),
+                    "rights",
+                    rule.rights(),
+                    "prefix",
+                    AccessRule.escaped(rule.prefix().array()),
+                    "except",
+                    rule.except().stream().map(each -> AccessRule.escaped(each.array())).toList()))
             .toList());
   }
 
@@ -108,14 +102,13 @@ public final class AccessText {
     return view.access().filter(access -> !access.organisations().isEmpty()).stream()
         .flatMap(access -> access.rules().stream())
         .filter(rule -> rule.subject().equals(AccessRule.EVERYBODY) && rule.gives(Need.WRITE))
-        .map(
-            rule ->
-                "Every client may write, by the rule for %s. Once your clients have roles, 'lockstep grant DIR everybody none%s' removes it."
-                    .formatted(
-                        rule,
-                        rule.prefix().length() == 0
-                            ? ""
-                            : " --prefix " + AccessRule.escaped(rule.prefix().array())))
+        .map(rule ->
+            "Every client may write, by the rule for %s. Once your clients have roles, 'lockstep grant DIR everybody none%s' removes it."
+                .formatted(
+                    rule,
+                    rule.prefix().length() == 0
+                        ? ""
+                        : " --prefix " + AccessRule.escaped(rule.prefix().array())))
         .toList();
   }
 
@@ -124,12 +117,11 @@ public final class AccessText {
     return Owner.keysOf(view).entrySet().stream()
         .filter(each -> each.getValue().equals(key))
         .findFirst()
-        .map(
-            each ->
-                view.access()
-                    .flatMap(access -> access.ownerOf(each.getKey()))
-                    .map(Organisation::name)
-                    .orElse("member " + each.getKey()))
+        .map(each ->
+            view.access()
+                .flatMap(access -> access.ownerOf(each.getKey()))
+                .map(Organisation::name)
+                .orElse("member " + each.getKey()))
         .orElse(
             "manager-key "
                 + HexFormat.of().formatHex(key.array(), 0, Math.min(Long.BYTES, key.length())));

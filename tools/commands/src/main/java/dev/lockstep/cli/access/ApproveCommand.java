@@ -62,12 +62,11 @@ public final class ApproveCommand implements Callable<Integer> {
           KeptProposal.all(group).stream()
               .filter(each -> each.number() == number)
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      new CommandFailure(
-                          "proposal "
-                              + number
-                              + " is not open: it was carried out or withdrawn, or it has lapsed; see 'lockstep proposals'"));
+              .orElseThrow(() ->
+                  new CommandFailure(
+                      "proposal "
+                          + number
+                          + " is not open: it was carried out or withdrawn, or it has lapsed; see 'lockstep proposals'"));
       show(proposal, out);
       List<ManagerKey> keys = directory.managerKeys().stream().filter(proposal::takes).toList();
       if (keys.isEmpty()) {

@@ -118,12 +118,11 @@ final class KeptProposal {
             .count();
     return (isRecord() ? "Approved" : "Approvals: " + counted + " of " + view.managers().needed())
         + kept.signatures().stream()
-            .map(
-                each ->
-                    "; "
-                        + AccessText.manager(view, each.key())
-                        + " at "
-                        + AccessText.time(each.timeMicros()))
+            .map(each ->
+                "; "
+                    + AccessText.manager(view, each.key())
+                    + " at "
+                    + AccessText.time(each.timeMicros()))
             .collect(Collectors.joining())
         + ".";
   }
@@ -142,13 +141,12 @@ final class KeptProposal {
         kept.isApproved(),
         "approvals",
         kept.signatures().stream()
-            .map(
-                each ->
-                    Json.fields(
-                        "by",
-                        AccessText.manager(view, each.key()),
-                        "at",
-                        AccessText.time(each.timeMicros())))
+            .map(each ->
+                Json.fields(
+                    "by",
+                    AccessText.manager(view, each.key()),
+                    "at",
+                    AccessText.time(each.timeMicros())))
             .toList());
   }
 

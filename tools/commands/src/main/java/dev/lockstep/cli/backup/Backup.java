@@ -267,10 +267,9 @@ public record Backup(
   /** What it holds, and whether that is known to be all. */
   String describe() {
     return manifest
-        .map(
-            each ->
-                "%s is complete: it holds the state after instance %d, and was made at %s."
-                    .formatted(path, instance, each.made()))
+        .map(each ->
+            "%s is complete: it holds the state after instance %d, and was made at %s."
+                .formatted(path, instance, each.made()))
         .orElse(
             ("%s holds the state after instance %d. An earlier release made it without a list of its files,"
                     + " so it cannot be checked whether its end is missing.")

@@ -39,12 +39,11 @@ record LaterRevocations(List<ClientId> carried, int left) {
     Revocations inBackup = inCheckpoint(backup);
     Map<String, Deque<ClientId>> byOwner = new TreeMap<>();
     RevokedClients.readWithOwners(target.path().resolve(RevokedClients.FILE))
-        .forEach(
-            (client, owner) -> {
-              if (!inBackup.contains(client) && !today.revoked().contains(client.bytes())) {
-                byOwner.computeIfAbsent(owner, any -> new ArrayDeque<>()).add(client);
-              }
-            });
+        .forEach((client, owner) -> {
+          if (!inBackup.contains(client) && !today.revoked().contains(client.bytes())) {
+            byOwner.computeIfAbsent(owner, any -> new ArrayDeque<>()).add(client);
+          }
+        });
     List<ClientId> all = new ArrayList<>();
     while (!byOwner.isEmpty()) {
       byOwner.values().forEach(own -> all.add(own.removeLast()));

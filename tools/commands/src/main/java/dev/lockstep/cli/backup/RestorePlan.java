@@ -253,10 +253,9 @@ final class RestorePlan {
 
     if (options.managers.isEmpty()
         && next.managers().keys().stream()
-            .anyMatch(
-                key ->
-                    !newest.managers().keys().contains(key)
-                        && seen.stream().anyMatch(each -> each.managers().keys().contains(key)))) {
+            .anyMatch(key ->
+                !newest.managers().keys().contains(key)
+                    && seen.stream().anyMatch(each -> each.managers().keys().contains(key)))) {
       remedies.add(
           "--managers "
               + newest.managers().keys().stream()
@@ -285,10 +284,9 @@ final class RestorePlan {
     Access other = next.access().orElse(Access.OPEN);
     return own.rules().equals(other.rules())
         && own.organisations().stream()
-            .allMatch(
-                each ->
-                    other.organisation(each.name()).stream()
-                        .allMatch(same -> same.roles().equals(each.roles())));
+            .allMatch(each ->
+                other.organisation(each.name()).stream()
+                    .allMatch(same -> same.roles().equals(each.roles())));
   }
 
   private Domains.Restored last() {

@@ -376,11 +376,10 @@ final class RestoreProcedure {
     out.printf("By the group's clock, the state is that of %s.%n", kept.orderedTime());
     ServiceRecord.read(kept.state())
         .filter(named -> !named.classpath().isEmpty())
-        .ifPresent(
-            named ->
-                out.printf(
-                    "Its replica alone says that the code is %s in %s; 'up' runs that unless you name other code.%n",
-                    TextNode.valueOf(named.service()), TextNode.valueOf(named.classpath())));
+        .ifPresent(named ->
+            out.printf(
+                "Its replica alone says that the code is %s in %s; 'up' runs that unless you name other code.%n",
+                TextNode.valueOf(named.service()), TextNode.valueOf(named.classpath())));
   }
 
   private void requireNoLoss(GroupExtension extension, Backup kept, ViewChange group)

@@ -39,11 +39,10 @@ record ForeignDeployment(Optional<String> tried, boolean acceptsAny)
     ChosenService chosen =
         options.chooseFor(
             ServiceRecord.read(history.data())
-                .orElseThrow(
-                    () ->
-                        new IOException(
-                            backup
-                                + " has no record of a service that can be tried; leave --backup out")));
+                .orElseThrow(() ->
+                    new IOException(
+                        backup
+                            + " has no record of a service that can be tried; leave --backup out")));
     chosen.requireLoadable();
     trial.requireOnBackup(backup, chosen, out);
     return new ForeignDeployment(

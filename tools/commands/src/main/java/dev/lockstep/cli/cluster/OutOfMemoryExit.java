@@ -34,12 +34,11 @@ public final class OutOfMemoryExit extends TurboFilter {
   /** Only for a JVM that runs nothing but one replica. */
   public static void install() {
     ((LoggerContext) LoggerFactory.getILoggerFactory()).addTurboFilter(new OutOfMemoryExit());
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, thrown) -> {
-          check(thrown);
-          System.err.print("Exception in thread \"" + thread.getName() + "\" ");
-          thrown.printStackTrace();
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> {
+      check(thrown);
+      System.err.print("Exception in thread \"" + thread.getName() + "\" ");
+      thrown.printStackTrace();
+    });
   }
 
   @Override

@@ -116,11 +116,10 @@ public final class ReplayCommand implements Callable<Integer> {
     ServiceRecord recorded =
         ServiceRecord.read(history.data())
             .or(() -> Optional.ofNullable(service).map(name -> new ServiceRecord(name, "")))
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        history.data()
-                            + " has no record of its service; give --service. SQL and Fabric groups cannot be replayed"));
+            .orElseThrow(() ->
+                new IOException(
+                    history.data()
+                        + " has no record of its service; give --service. SQL and Fabric groups cannot be replayed"));
     ChosenService chosen =
         load(
             Objects.requireNonNullElse(service, recorded.service()),

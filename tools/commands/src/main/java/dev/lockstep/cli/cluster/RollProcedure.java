@@ -160,14 +160,13 @@ final class RollProcedure {
       nodes.ifPresent(own -> known.put(replica.id(), own.of(replica.directory())));
     }
     new SupervisedRoll(command, hosts, waits, deployment, timeout)
-        .run(
-            (id, stoppedAt) -> {
-              if (known.containsKey(id)) {
-                awaitClients(known.get(id), stoppedAt);
-              } else {
-                awaitClients("replica " + id, Duration.ZERO);
-              }
-            });
+        .run((id, stoppedAt) -> {
+          if (known.containsKey(id)) {
+            awaitClients(known.get(id), stoppedAt);
+          } else {
+            awaitClients("replica " + id, Duration.ZERO);
+          }
+        });
   }
 
   private void restartCompanions(List<ProcessSpec> all, LocalProcesses processes)

@@ -120,12 +120,10 @@ final class SupervisedRoll {
 
   private List<Integer> having(String code, ReplicaSource.Sighting now) {
     return hosts.keySet().stream()
-        .filter(
-            id ->
-                Stream.ofNullable(now.answer(id).statusOrNull())
-                    .anyMatch(
-                        status ->
-                            status.path("conditions").findValuesAsText("code").contains(code)))
+        .filter(id ->
+            Stream.ofNullable(now.answer(id).statusOrNull())
+                .anyMatch(
+                    status -> status.path("conditions").findValuesAsText("code").contains(code)))
         .toList();
   }
 

@@ -23,21 +23,19 @@ public final class HealthLines {
     Map<String, List<String>> reporters = new LinkedHashMap<>();
     for (ObjectNode row : rows) {
       sentences(row)
-          .forEach(
-              text ->
-                  reporters
-                      .computeIfAbsent(text, any -> new ArrayList<>())
-                      .add(row.path("replica").asText()));
+          .forEach(text ->
+              reporters
+                  .computeIfAbsent(text, any -> new ArrayList<>())
+                  .add(row.path("replica").asText()));
     }
     List<String> lines = new ArrayList<>();
-    reporters.forEach(
-        (text, ids) ->
-            lines.add(
-                Text.printable(
-                    (ids.size() == 1 ? "Replica " : "Replicas ")
-                        + String.join(", ", ids)
-                        + ": "
-                        + text)));
+    reporters.forEach((text, ids) ->
+        lines.add(
+            Text.printable(
+                (ids.size() == 1 ? "Replica " : "Replicas ")
+                    + String.join(", ", ids)
+                    + ": "
+                    + text)));
     for (int peer : divergedElsewhere(rows)) {
       List<Integer> accusers =
           rows.stream()
@@ -62,10 +60,9 @@ public final class HealthLines {
     Set<Integer> diverged = new TreeSet<>();
     rows.forEach(row -> diverged.addAll(Redundancy.ids(row.path("divergedPeers"))));
     rows.stream()
-        .filter(
-            row ->
-                row.has("divergedAt")
-                    || row.path("conditions").findValuesAsText("code").contains("diverged"))
+        .filter(row ->
+            row.has("divergedAt")
+                || row.path("conditions").findValuesAsText("code").contains("diverged"))
         .forEach(row -> diverged.remove(row.path("replica").asInt()));
     return diverged;
   }

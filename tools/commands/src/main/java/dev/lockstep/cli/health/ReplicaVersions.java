@@ -48,14 +48,13 @@ public final class ReplicaVersions {
     if (isMixed()) {
       lines.add("The group is MIXED; 'lockstep roll' finishes an upgrade.");
     }
-    replicasByRelease.forEach(
-        (release, replicas) ->
-            lines.add(
-                "Lockstep %s runs on replica%s %s."
-                    .formatted(
-                        Text.printable(release),
-                        replicas.size() == 1 ? "" : "s",
-                        Text.printable(String.join(", ", replicas)))));
+    replicasByRelease.forEach((release, replicas) ->
+        lines.add(
+            "Lockstep %s runs on replica%s %s."
+                .formatted(
+                    Text.printable(release),
+                    replicas.size() == 1 ? "" : "s",
+                    Text.printable(String.join(", ", replicas)))));
     return lines;
   }
 }

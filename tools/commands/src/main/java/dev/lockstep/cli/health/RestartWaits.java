@@ -63,9 +63,8 @@ public record RestartWaits(ReplicaSource source, PrintWriter out) {
         return check;
       } else if (watch.hasStalled()) {
         Optional.ofNullable(now.answer(id).statusOrNull())
-            .ifPresent(
-                status ->
-                    HealthLines.sentences(status).forEach(each -> say(id, Text.printable(each))));
+            .ifPresent(status ->
+                HealthLines.sentences(status).forEach(each -> say(id, Text.printable(each))));
         return check;
       } else if (!isAnnounced && System.nanoTime() - began > QUIET_NANOS) {
         isAnnounced = true;

@@ -58,9 +58,8 @@ public final class ServiceCodeLines {
     List<? extends JsonNode> believed = witnesses.believed(answers, ServiceCodeLines::inForce);
     if (believed.isEmpty()) {
       return answers.stream()
-          .map(
-              row ->
-                  "replica %d runs version %d".formatted(row.path("replica").asInt(), inForce(row)))
+          .map(row ->
+              "replica %d runs version %d".formatted(row.path("replica").asInt(), inForce(row)))
           .collect(
               Collectors.joining(", ", "Too few members confirm the service's version: ", "."));
     }

@@ -20,13 +20,12 @@ public record Witnesses(int needed) {
   /** The rows whose claim enough members make. */
   public <T extends JsonNode> List<T> believed(List<T> rows, Function<JsonNode, Object> claim) {
     return rows.stream()
-        .filter(
-            row ->
-                rows.stream()
-                        .filter(other -> !other.path("role").asText().equals("learner"))
-                        .filter(other -> claim.apply(other).equals(claim.apply(row)))
-                        .count()
-                    >= needed)
+        .filter(row ->
+            rows.stream()
+                    .filter(other -> !other.path("role").asText().equals("learner"))
+                    .filter(other -> claim.apply(other).equals(claim.apply(row)))
+                    .count()
+                >= needed)
         .toList();
   }
 }

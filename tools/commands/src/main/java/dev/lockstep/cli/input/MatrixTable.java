@@ -176,10 +176,9 @@ record MatrixTable(List<String> columns, Map<String, List<String>> rows) {
   private static boolean holdsRoundTrips(List<String> header) {
     boolean countsSites =
         IntStream.of(0, 1)
-            .anyMatch(
-                offset ->
-                    IntStream.range(1, header.size())
-                        .allMatch(i -> header.get(i).equals(Integer.toString(i - offset))));
+            .anyMatch(offset ->
+                IntStream.range(1, header.size())
+                    .allMatch(i -> header.get(i).equals(Integer.toString(i - offset))));
     return (MILLIS.matcher(header.get(0)).matches() || GAP.matcher(header.get(0)).matches())
         && header.stream().skip(1).filter(MILLIS.asMatchPredicate()).count() * 2
             >= header.size() - 1
@@ -201,11 +200,9 @@ record MatrixTable(List<String> columns, Map<String, List<String>> rows) {
     try (CSVParser parser = CSVParser.parse(text.stripTrailing(), format)) {
       for (CSVRecord record : parser) {
         List<String> cells = new ArrayList<>();
-        record.forEach(
-            cell ->
-                cells.add(
-                    Normalizer.normalize(
-                        cell.replace('\u00a0', ' ').strip(), Normalizer.Form.NFC)));
+        record.forEach(cell ->
+            cells.add(
+                Normalizer.normalize(cell.replace('\u00a0', ' ').strip(), Normalizer.Form.NFC)));
         while (!cells.isEmpty() && cells.get(cells.size() - 1).isEmpty()) {
           cells.remove(cells.size() - 1);
         }

@@ -133,10 +133,9 @@ public final class ClientAuthorityCommand implements Callable<Integer> {
         .forEach(member -> access.ownerOf(member.id()).ifPresent(found::add));
     return found.stream()
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "no key in " + cluster.path() + " tells whose it is; give --organisation NAME"))
+        .orElseThrow(() ->
+            new IOException(
+                "no key in " + cluster.path() + " tells whose it is; give --organisation NAME"))
         .name();
   }
 
@@ -153,10 +152,8 @@ public final class ClientAuthorityCommand implements Callable<Integer> {
     List<Organisation.Authority> newest = List.of(ClientAuthority.inView(kept.certificate()));
     own.authorities().stream()
         .filter(each -> !newest.contains(each))
-        .forEach(
-            each ->
-                out.printf(
-                    "%s drops its authority %s.%n", own.name(), Organisations.identity(each)));
+        .forEach(each ->
+            out.printf("%s drops its authority %s.%n", own.name(), Organisations.identity(each)));
     editor.change(
         cluster,
         access -> access.with(Organisations.named(access, own.name()).withAuthorities(newest)));

@@ -92,12 +92,11 @@ public final class ClientRevokeCommand implements Callable<Integer> {
     String organisation =
         Clients.organisationOf(directory, owner.credentials().certified())
             .map(Organisation::name)
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "the authority in "
-                            + directory.path()
-                            + " belongs to no organisation of the group"));
+            .orElseThrow(() ->
+                new IOException(
+                    "the authority in "
+                        + directory.path()
+                        + " belongs to no organisation of the group"));
     Path named = Clients.folder(directory, client);
     if (Files.isDirectory(named)
         && Clients.organisationOf(directory, ClientCertificate.load(named))

@@ -60,11 +60,8 @@ final class KeyRingArgument {
     List<Organisation> all = cluster.view().access().orElseThrow().organisations();
     Set<Organisation> found = new HashSet<>();
     all.stream()
-        .filter(
-            each ->
-                named == null
-                    ? KeyRing.of(directory, each.name()).exists()
-                    : each.name().equals(named))
+        .filter(each ->
+            named == null ? KeyRing.of(directory, each.name()).exists() : each.name().equals(named))
         .forEach(found::add);
     if (named == null) {
       for (Path authority : Authorities.folders(directory)) {

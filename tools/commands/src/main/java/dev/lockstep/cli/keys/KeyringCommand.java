@@ -126,12 +126,11 @@ public final class KeyringCommand implements Runnable {
     KeyRing ring = folder.ring();
     List<Path> missing = KeyRingBackups.restore(ring, backups);
     say(ring.folder() + " is restored.");
-    missing.forEach(
-        each ->
-            say(
-                "WARNING: the backup "
-                    + each
-                    + " is not there or cannot be written. Restore it too, so that both have all erasures."));
+    missing.forEach(each ->
+        say(
+            "WARNING: the backup "
+                + each
+                + " is not there or cannot be written. Restore it too, so that both have all erasures."));
     return 0;
   }
 }

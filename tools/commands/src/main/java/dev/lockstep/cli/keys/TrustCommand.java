@@ -96,11 +96,10 @@ public final class TrustCommand implements Callable<Integer> {
     trust
         .domains()
         .restored()
-        .forEach(
-            each ->
-                out.printf(
-                    "A restore kept the history up to instance %d, and discarded the rest.%n",
-                    each.after()));
+        .forEach(each ->
+            out.printf(
+                "A restore kept the history up to instance %d, and discarded the rest.%n",
+                each.after()));
     out.flush();
     return 0;
   }

@@ -25,10 +25,8 @@ public final class CommandProposals {
   /** The command that the statement means in this group, whatever else the file may say. */
   public static ManagerCommand command(Path file, CommandProposal proposal) throws IOException {
     return command(proposal.cluster(), proposal.statement().array())
-        .orElseThrow(
-            () ->
-                new IOException(
-                    file + ": statement is damaged, or was written by a newer release"));
+        .orElseThrow(() ->
+            new IOException(file + ": statement is damaged, or was written by a newer release"));
   }
 
   /** Empty for a statement that this release does not know. */

@@ -85,11 +85,10 @@ public final class DefaultQuota {
       ClusterDirectory directory, List<? extends JsonNode> statuses, PrintWriter out) {
     List<? extends JsonNode> sized =
         statuses.stream()
-            .filter(
-                each ->
-                    each.has("quotaFormat")
-                        && each.has("quotaBytes")
-                        && each.path("healthy").asBoolean())
+            .filter(each ->
+                each.has("quotaFormat")
+                    && each.has("quotaBytes")
+                    && each.path("healthy").asBoolean())
             .toList();
     if (!sized.isEmpty()
         && directory.view().managers().needed() > 0

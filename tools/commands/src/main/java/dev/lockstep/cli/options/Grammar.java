@@ -16,17 +16,16 @@ public final class Grammar {
 
   /** Applies to a command and all below it. */
   public static void install(CommandSpec command) {
-    command.preprocessor(
-        (remaining, spec, argument, info) -> {
-          List<String> words = new ArrayList<>(remaining);
-          Collections.reverse(words);
-          moveFolderFirst(command, words);
+    command.preprocessor((remaining, spec, argument, info) -> {
+      List<String> words = new ArrayList<>(remaining);
+      Collections.reverse(words);
+      moveFolderFirst(command, words);
 
-          Collections.reverse(words);
-          remaining.clear();
-          remaining.addAll(words);
-          return false;
-        });
+      Collections.reverse(words);
+      remaining.clear();
+      remaining.addAll(words);
+      return false;
+    });
     hideUnsupported(command);
     command.subcommands().values().forEach(each -> install(each.getCommandSpec()));
   }

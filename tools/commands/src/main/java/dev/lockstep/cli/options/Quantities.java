@@ -79,9 +79,8 @@ public final class Quantities {
       long quantity =
           units
               .parse(text)
-              .orElseThrow(
-                  () ->
-                      refused(text, "neither a whole number of " + unit + " nor " + units.rule()));
+              .orElseThrow(() ->
+                  refused(text, "neither a whole number of " + unit + " nor " + units.rule()));
       if (quantity % factor != 0) {
         throw refused(text, "not a whole number of " + unit);
       }

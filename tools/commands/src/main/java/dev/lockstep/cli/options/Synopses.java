@@ -20,13 +20,12 @@ public final class Synopses {
     }
     for (CommandLine subcommand : service.getSubcommands().values()) {
       // Only when a help is asked for, because it takes longer than parsing the arguments.
-      subcommand.setHelpFactory(
-          (spec, colors) -> {
-            if (spec.equals(subcommand.getCommandSpec())) {
-              spec.usageMessage().customSynopsis(synopsis(new Help(spec, colors), before));
-            }
-            return new Help(spec, colors);
-          });
+      subcommand.setHelpFactory((spec, colors) -> {
+        if (spec.equals(subcommand.getCommandSpec())) {
+          spec.usageMessage().customSynopsis(synopsis(new Help(spec, colors), before));
+        }
+        return new Help(spec, colors);
+      });
     }
   }
 

@@ -58,11 +58,10 @@ final class FirstAccess {
       if (named.isEmpty() && authorities.size() == 1) {
         all.add(take("founder", authorities.keySet().iterator().next(), authorities, unowned));
       }
-      unowned.forEach(
-          id ->
-              all.add(
-                  new Organisation(
-                      Owner.defaultName(id), List.of(), List.of(id), Access.SHARED_ROLES)));
+      unowned.forEach(id ->
+          all.add(
+              new Organisation(
+                  Owner.defaultName(id), List.of(), List.of(id), Access.SHARED_ROLES)));
       new Access(all, List.of()).encode();
     } catch (IllegalArgumentException e) {
       throw new IOException("--organisation: " + e.getMessage(), e);

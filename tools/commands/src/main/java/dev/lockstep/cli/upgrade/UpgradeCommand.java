@@ -146,10 +146,9 @@ public final class UpgradeCommand implements Callable<Integer> {
     for (ApplicationUpgrade step : steps) {
       ApplicationUpgrade.Action action =
           step.action()
-              .orElseThrow(
-                  () ->
-                      new CommandFailure(
-                          "the upgrade is not finished until you " + step.description()));
+              .orElseThrow(() ->
+                  new CommandFailure(
+                      "the upgrade is not finished until you " + step.description()));
       confirm();
       say(action.run());
     }

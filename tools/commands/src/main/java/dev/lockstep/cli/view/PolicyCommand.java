@@ -71,10 +71,9 @@ public final class PolicyCommand implements Callable<Integer> {
     }
     try (GroupSession group = parent.open()) {
       long micros = lease.micros(spec, group.manager().view());
-      group.change(
-          now ->
-              (lease.isGiven() ? LeasePolicy.with(now, micros) : now)
-                  .withPolicy(changed(now.limits().policy())));
+      group.change(now ->
+          (lease.isGiven() ? LeasePolicy.with(now, micros) : now)
+              .withPolicy(changed(now.limits().policy())));
       return 0;
     }
   }
@@ -85,11 +84,10 @@ public final class PolicyCommand implements Callable<Integer> {
             ? old.termMicros()
             : Units.DURATION
                 .parse(term)
-                .orElseThrow(
-                    () ->
-                        new ParameterException(
-                            spec.commandLine(),
-                            "--term is '" + term + "' but must be " + Units.DURATION.rule()));
+                .orElseThrow(() ->
+                    new ParameterException(
+                        spec.commandLine(),
+                        "--term is '" + term + "' but must be " + Units.DURATION.rule()));
     try {
       Policy changed =
           (Boolean.FALSE.equals(tuning) ? old.withTuning(false) : old)

@@ -306,13 +306,12 @@ public final class ViewCommand implements Runnable {
                     view.faults(), (view.byzantine() ? 3 : 2) * view.faults() + 1, staying, most));
       }
       if (!leaving.isEmpty()) {
-        group.change(
-            now -> {
-              for (int id : leaving) {
-                now = now.without(id);
-              }
-              return faults == null ? now : now.withFaults(faults);
-            });
+        group.change(now -> {
+          for (int id : leaving) {
+            now = now.without(id);
+          }
+          return faults == null ? now : now.withFaults(faults);
+        });
       }
       leaving.forEach(group::sayRemoved);
       return 0;
@@ -474,10 +473,9 @@ public final class ViewCommand implements Runnable {
         ? old
         : units
             .parse(textOrNull)
-            .orElseThrow(
-                () ->
-                    new ParameterException(
-                        spec.commandLine(),
-                        option + " is '" + textOrNull + "' but must be " + units.rule()));
+            .orElseThrow(() ->
+                new ParameterException(
+                    spec.commandLine(),
+                    option + " is '" + textOrNull + "' but must be " + units.rule()));
   }
 }

@@ -124,11 +124,10 @@ public final class ViewDifference {
     List<Bytes> keys = view.managers().keys();
     boolean owned = keys.size() > 1 && keys.size() == view.members().size();
     return IntStream.range(0, keys.size())
-        .mapToObj(
-            i ->
-                "manager-key "
-                    + hex(keys.get(i).array())
-                    + (owned ? " of member " + view.members().get(i).replica() : ""))
+        .mapToObj(i ->
+            "manager-key "
+                + hex(keys.get(i).array())
+                + (owned ? " of member " + view.members().get(i).replica() : ""))
         .toList();
   }
 

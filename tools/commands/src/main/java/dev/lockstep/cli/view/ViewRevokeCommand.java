@@ -76,13 +76,12 @@ final class ViewRevokeCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), "name a client, or give --authority");
     }
     try (GroupSession group = view.open()) {
-      group.change(
-          now -> {
-            for (Bytes identity : identities) {
-              now = now.withRevoked(identity);
-            }
-            return now;
-          });
+      group.change(now -> {
+        for (Bytes identity : identities) {
+          now = now.withRevoked(identity);
+        }
+        return now;
+      });
       return 0;
     }
   }

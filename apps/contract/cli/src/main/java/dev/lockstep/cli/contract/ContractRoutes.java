@@ -71,18 +71,17 @@ final class ContractRoutes {
             .path("hash", "The SHA-256 or the number of the code.")
             .query("admin", String.class, "The address that may migrate it.")
             .query("label", String.class, "A name for people.")
-            .blocking(
-                request ->
-                    routes.call(
-                        request,
-                        client ->
-                            client.send(
-                                ContractMessage.instantiate(
-                                    request.path("hash").toLowerCase(Locale.ROOT),
-                                    message(request),
-                                    request.query("admin").orElse(""),
-                                    request.query("label").orElse("")),
-                                gas(request)))),
+            .blocking(request ->
+                routes.call(
+                    request,
+                    client ->
+                        client.send(
+                            ContractMessage.instantiate(
+                                request.path("hash").toLowerCase(Locale.ROOT),
+                                message(request),
+                                request.query("admin").orElse(""),
+                                request.query("label").orElse("")),
+                            gas(request)))),
         ordered(
                 metered(
                     Route.post(
@@ -91,17 +90,16 @@ final class ContractRoutes {
                         "Give a contract other code.")))
             .path("address", address)
             .path("code", "The SHA-256 or the number of the code.")
-            .blocking(
-                request ->
-                    routes.call(
-                        request,
-                        client ->
-                            client.send(
-                                ContractMessage.migrate(
-                                    request.path("address"),
-                                    request.path("code").toLowerCase(Locale.ROOT),
-                                    message(request)),
-                                gas(request)))),
+            .blocking(request ->
+                routes.call(
+                    request,
+                    client ->
+                        client.send(
+                            ContractMessage.migrate(
+                                request.path("address"),
+                                request.path("code").toLowerCase(Locale.ROOT),
+                                message(request)),
+                            gas(request)))),
         Route.get("/v1/contracts", "listContracts", "List all contracts.")
             .returns(ContractList.class)
             .blocking(request -> routes.show(client -> new ContractList(client.contracts()))),
@@ -112,26 +110,23 @@ final class ContractRoutes {
                 metered(
                     Route.post("/v1/contracts/{address}/execute", "execute", "Call a contract.")))
             .path("address", address)
-            .blocking(
-                request ->
-                    routes.call(
-                        request,
-                        client ->
-                            client.send(
-                                ContractMessage.execute(request.path("address"), message(request)),
-                                gas(request)))),
+            .blocking(request ->
+                routes.call(
+                    request,
+                    client ->
+                        client.send(
+                            ContractMessage.execute(request.path("address"), message(request)),
+                            gas(request)))),
         metered(Route.post("/v1/contracts/{address}/query", "queryContract", "Ask a contract."))
             .path("address", address)
             .accepts(byte[].class)
             .returns(Called.class)
             .readOnly()
-            .blocking(
-                request ->
-                    routes.call(
-                        request,
-                        client ->
-                            client.query(
-                                request.path("address"), message(request), gas(request)))));
+            .blocking(request ->
+                routes.call(
+                    request,
+                    client ->
+                        client.query(request.path("address"), message(request), gas(request)))));
   }
 
   private static Route.Builder metered(Route.Builder route) {

@@ -64,11 +64,9 @@ abstract class ShowCommand extends ApplicationArgument implements Callable<Integ
     @Override
     int show(ContractClient client) {
       List<ContractInfo> all = client.contracts();
-      all.forEach(
-          each ->
-              report.say(
-                  "%s  code %d  %s",
-                  each.address(), each.code().id(), Text.printable(each.label())));
+      all.forEach(each ->
+          report.say(
+              "%s  code %d  %s", each.address(), each.code().id(), Text.printable(each.label())));
       return report.result("contracts", all.stream().map(ShowCommand::fields).toList());
     }
   }
@@ -85,11 +83,10 @@ abstract class ShowCommand extends ApplicationArgument implements Callable<Integ
               client
                   .contract(address)
                   .orElseThrow(() -> new CommandFailure("there is no contract with this address")));
-      fields.forEach(
-          (name, value) ->
-              report.say(
-                  "%s: %s",
-                  name, name.equals("label") ? Text.printable(String.valueOf(value)) : value));
+      fields.forEach((name, value) ->
+          report.say(
+              "%s: %s",
+              name, name.equals("label") ? Text.printable(String.valueOf(value)) : value));
       return report.result("contract", fields);
     }
   }
@@ -116,11 +113,8 @@ abstract class ShowCommand extends ApplicationArgument implements Callable<Integ
       }
       List<CodeInfo> found =
           client.codes().stream()
-              .filter(
-                  each ->
-                      name == null
-                          || name.equalsIgnoreCase(each.hash())
-                          || name.equals("" + each.id()))
+              .filter(each ->
+                  name == null || name.equalsIgnoreCase(each.hash()) || name.equals("" + each.id()))
               .toList();
       if (name != null && found.isEmpty()) {
         throw new CommandFailure("no stored code has this hash or number");

@@ -195,20 +195,18 @@ class ContractCommandsTest extends GroupTest {
       List<CompletableFuture<Void>> loads =
           clients.stream()
               .map(ContractClient::new)
-              .map(
-                  client ->
-                      repeat(
-                          stop,
-                          () -> {
-                            String to = ClientNames.show(clients.get(random.nextInt(30)).id());
-                            done.addAndGet(
-                                client
-                                        .execute(
-                                            token, transfer(to, 1 + random.nextInt(150)), 100_000)
-                                        .isOk()
-                                    ? 1
-                                    : 0);
-                          }))
+              .map(client ->
+                  repeat(
+                      stop,
+                      () -> {
+                        String to = ClientNames.show(clients.get(random.nextInt(30)).id());
+                        done.addAndGet(
+                            client
+                                    .execute(token, transfer(to, 1 + random.nextInt(150)), 100_000)
+                                    .isOk()
+                                ? 1
+                                : 0);
+                      }))
               .toList();
       Await.more("calls", 100, done::get);
       group.ok("down @g --replica 0");

@@ -343,13 +343,12 @@ public final class ContractService extends StoredQuotaService
   private Result keptIfOk(Supplier<Result> work) {
     Result[] result = new Result[1];
     try {
-      change(
-          () -> {
-            result[0] = work.get();
-            if (!result[0].isOk()) {
-              throw new RefusedException(Status.MALFORMED, "undone");
-            }
-          });
+      change(() -> {
+        result[0] = work.get();
+        if (!result[0].isOk()) {
+          throw new RefusedException(Status.MALFORMED, "undone");
+        }
+      });
     } catch (RefusedException e) {
       if (e.status() == Status.QUOTA_EXCEEDED) {
         return Result.failure(Result.Kind.FULL, "the group's state would exceed its quota");

@@ -109,10 +109,8 @@ final class EntryPoints {
   /** A client's query. */
   Result query(String address, byte[] message, Gas gas) {
     try {
-      return Failure.trapping(
-          () ->
-              Answers.read(
-                  ask(registry.contract(address), message, gas, 0, Program.MAX_PAGES), true));
+      return Failure.trapping(() ->
+          Answers.read(ask(registry.contract(address), message, gas, 0, Program.MAX_PAGES), true));
     } catch (Failure e) {
       return e.result();
     }

@@ -141,9 +141,10 @@ class MessagesTest {
     assertThat(stored(one, "r").replace(other, "K").replaceFirst("used':\\d+", "used':N"))
         .isEqualTo(
             """
-        {'id':7,'payload':'cA==','gas_used':N,'result':{'ok':{'events':[{'type':'execute','attributes':[{'key':'_contract_address','value':'K'}]},\
-        {'type':'wasm','attributes':[{'key':'_contract_address','value':'K'},{'key':'a','value':''},{'key':'b','value':'1'}]}],'data':'CgEB',\
-        'msg_responses':[{'type_url':'/cosmwasm.wasm.v1.MsgExecuteContractResponse','value':'CgEB'}]}}}""");
+            {'id':7,'payload':'cA==','gas_used':N,'result':{'ok':{'events':[{'type':'execute','attributes':[{'key':'_contract_address','value':'K'}]},\
+            {'type':'wasm','attributes':[{'key':'_contract_address','value':'K'},{'key':'a','value':''},{'key':'b','value':'1'}]}],'data':'CgEB',\
+            'msg_responses':[{'type_url':'/cosmwasm.wasm.v1.MsgExecuteContractResponse','value':'CgEB'}]}}}\
+            """);
     assertThat(result.data()).isEqualTo("Ag==");
     assertThat(
             execute(one, "{'ok':{'attributes':[{'key':'_contract_address','value':'x'}]}}").isOk())
@@ -178,9 +179,8 @@ class MessagesTest {
             "{\"ok\":{\"ok\":\"\"}}",
             wasm("smart", token, "{'total':{}}"),
             base64("{'total':100}"))
-        .forEach(
-            (request, answer) ->
-                assertThat(client.query(one, json(request), 0).text()).contains(answer));
+        .forEach((request, answer) ->
+            assertThat(client.query(one, json(request), 0).text()).contains(answer));
     assertThat(execute(one, wasm("smart", group.deploy("hostile", "{}"), "'j'")).isOk()).isTrue();
     assertThat(stored(one, "q")).contains("it wrote in a query");
   }

@@ -87,12 +87,11 @@ public final class Modules {
   public byte[] build() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.writeBytes(HexFormat.of().parseHex("0061736d01000000"));
-    sections.forEach(
-        (id, entries) -> {
-          out.write(id);
-          String count = id == START ? "" : number(entries.size());
-          out.writeBytes(HexFormat.of().parseHex(sized(count + String.join("", entries))));
-        });
+    sections.forEach((id, entries) -> {
+      out.write(id);
+      String count = id == START ? "" : number(entries.size());
+      out.writeBytes(HexFormat.of().parseHex(sized(count + String.join("", entries))));
+    });
     return out.toByteArray();
   }
 

@@ -74,7 +74,8 @@ final class RecordedResults {
   private static String sending(String address, String json, String replyOn, Object gasLimit) {
     return """
     {"ok":{"messages":[{"id":1,"reply_on":"%s","gas_limit":%s,\
-    "msg":{"wasm":{"execute":{"contract_addr":"%s","msg":"%s"}}}}]}}"""
+    "msg":{"wasm":{"execute":{"contract_addr":"%s","msg":"%s"}}}}]}}\
+    """
         .formatted(replyOn, gasLimit, address, Fields.base64(json.getBytes(UTF_8)));
   }
 

@@ -37,12 +37,11 @@ class SmallHeapTest {
     client.setDeployers(Deployers.NONE.next(List.of(TestContexts.CLIENT)), new byte[0]);
     String address = deploy(client, token);
     // Written directly, because so many transfers would take minutes.
-    heap.fill(
-        i ->
-            host.store()
-                .put(
-                    Keys.join(Keys.storage(address), "%08000d".formatted(i).getBytes(UTF_8)),
-                    new byte[] {'1'}));
+    heap.fill(i ->
+        host.store()
+            .put(
+                Keys.join(Keys.storage(address), "%08000d".formatted(i).getBytes(UTF_8)),
+                new byte[] {'1'}));
     SmallHeap.reload(service);
     for (int i = 0; i < 500; i++) {
       byte[] customSection = {0, 3, 0, (byte) (i >> 8), (byte) i};
@@ -75,7 +74,8 @@ class SmallHeapTest {
       String response =
           """
           {"ok":{"messages":[{"id":1,"reply_on":"never","msg":{"wasm":{"execute":
-          {"contract_addr":"%s","msg":"e30=","bulk":%s}}}}]}}"""
+          {"contract_addr":"%s","msg":"e30=","bulk":%s}}}}]}}\
+          """
               .formatted(address, bulk);
       address = client.instantiate(code, response, 0).name();
     }

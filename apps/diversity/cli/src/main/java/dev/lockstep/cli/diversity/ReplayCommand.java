@@ -110,12 +110,11 @@ final class ReplayCommand implements Callable<Integer> {
         printRow("month", ReplayCommand::key);
       }
       Map<Replay.Strategy, Double> percent = new TreeMap<>();
-      outcome.forEach(
-          (strategy, count) -> {
-            lost.merge(strategy, count, Integer::sum);
-            played.merge(strategy, runs, Integer::sum);
-            percent.put(strategy, 100.0 * count / runs);
-          });
+      outcome.forEach((strategy, count) -> {
+        lost.merge(strategy, count, Integer::sum);
+        played.merge(strategy, runs, Integer::sum);
+        percent.put(strategy, 100.0 * count / runs);
+      });
       report(month.toString(), percent, months.addObject().put("month", month.toString()));
     }
     Map<Replay.Strategy, Double> total = new TreeMap<>();

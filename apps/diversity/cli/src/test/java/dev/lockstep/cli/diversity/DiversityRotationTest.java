@@ -71,7 +71,8 @@ class DiversityRotationTest {
         "join",
         """
         cp "$LOCKSTEP_CLUSTER/cluster.yaml" "$LOCKSTEP_CLUSTER/views" m$1/
-        touch m$1/wanted""");
+        touch m$1/wanted\
+        """);
     program("stop", "");
   }
 

@@ -52,7 +52,8 @@ class DiversityVerdictsTest {
         """
         {'resultsPerPage':1,'startIndex':0,'totalResults':1,'timestamp':'%s','vulnerabilities':[
         {'cve':{'id':'%s','published':'2023-06-01','configurations':[{'nodes':[{'cpeMatch':[
-        {'vulnerable':true,'criteria':'cpe:2.3:a:v:p:%s:*:*:*:*:*:*:*'%s}]}]}]}}]}"""
+        {'vulnerable':true,'criteria':'cpe:2.3:a:v:p:%s:*:*:*:*:*:*:*'%s}]}]}]}}]}\
+        """
             .formatted(Instant.now(), ID, version, more));
   }
 

@@ -91,11 +91,10 @@ class RealFeedsTest {
             268.68,
             "UB16 W10 SO10 OB61",
             7.35)
-        .forEach(
-            (ids, expected) ->
-                assertThat(risks.risk(Stream.of(ids.split(" ")).map(samples::image).toList()))
-                    .as(ids)
-                    .isCloseTo(expected, within(0.01)));
+        .forEach((ids, expected) ->
+            assertThat(risks.risk(Stream.of(ids.split(" ")).map(samples::image).toList()))
+                .as(ids)
+                .isCloseTo(expected, within(0.01)));
     ImageSets.Ranking ranking = ImageSets.rank(risks, 4, 100);
     assertThat(ranking.sets()).isEqualTo(2380);
     assertThat(ranking.best()).filteredOn(set -> set.risk() == 0).hasSize(80);

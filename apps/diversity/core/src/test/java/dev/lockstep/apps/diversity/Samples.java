@@ -65,10 +65,9 @@ final class Samples {
   static String osv(String id, String published, String vector, boolean fixed, String... systems) {
     String affected =
         Stream.of(systems)
-            .map(
-                system ->
-                    "{'package':{'ecosystem':'%s','name':'lib'},'ranges':[{'events':[{'introduced':'0'}%s]}]}"
-                        .formatted(system, fixed ? ",{'fixed':'2'}" : ""))
+            .map(system ->
+                "{'package':{'ecosystem':'%s','name':'lib'},'ranges':[{'events':[{'introduced':'0'}%s]}]}"
+                    .formatted(system, fixed ? ",{'fixed':'2'}" : ""))
             .collect(Collectors.joining(","));
     String severity =
         vector.isEmpty()

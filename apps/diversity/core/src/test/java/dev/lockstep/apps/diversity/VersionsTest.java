@@ -37,12 +37,14 @@ class VersionsTest {
       while read -r a b; do
         if dpkg --compare-versions "$a" lt "$b"; then echo -1
         elif dpkg --compare-versions "$a" eq "$b"; then echo 0; else echo 1; fi
-      done""";
+      done\
+      """;
 
   private static final String RPM =
       """
       rpm --eval '%{lua: for line in io.lines() do
-        print(rpm.vercmp(line:match("(%S+) (%S+)")) .. string.char(10)) end}'""";
+        print(rpm.vercmp(line:match("(%S+) (%S+)")) .. string.char(10)) end}'\
+      """;
 
   /** Versions ascend from left to right, and those joined by '=' are equal. */
   private static void assertOrder(String versions, Comparator<String> order) {

@@ -101,13 +101,11 @@ final class EtcdGatewayCommand implements Callable<Integer> {
     return new StoreClient(proxy)
         .tick()
         .handle((reply, failure) -> Optional.ofNullable(failure))
-        .thenAccept(
-            failure ->
-                failure.ifPresent(
-                    cause ->
-                        EtcdCommand.say(
-                            spec,
-                            "WARNING: the revision may be that of the backup until the next write: %s",
-                            String.valueOf(cause.getMessage()))));
+        .thenAccept(failure ->
+            failure.ifPresent(cause ->
+                EtcdCommand.say(
+                    spec,
+                    "WARNING: the revision may be that of the backup until the next write: %s",
+                    String.valueOf(cause.getMessage()))));
   }
 }

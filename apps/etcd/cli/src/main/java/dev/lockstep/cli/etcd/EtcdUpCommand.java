@@ -53,12 +53,9 @@ final class EtcdUpCommand extends ApplicationUpCommand {
   public Integer call() throws IOException, InterruptedException {
     int code = super.call();
     ReplicaHeaps.shortage(Objects.requireNonNull(folder), OptionalLong.empty())
-        .ifPresent(
-            text ->
-                EtcdCommand.say(
-                    command,
-                    "WARNING: %s. Restart with that, or run 'lockstep etcd quota'.",
-                    text));
+        .ifPresent(text ->
+            EtcdCommand.say(
+                command, "WARNING: %s. Restart with that, or run 'lockstep etcd quota'.", text));
     return code;
   }
 }

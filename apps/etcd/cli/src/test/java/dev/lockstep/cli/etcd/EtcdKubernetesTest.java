@@ -217,14 +217,14 @@ class EtcdKubernetesTest {
           .with("NEW", round)
           .run(
               """
-          until sed -n ${NEW}p maps.json | kubectl apply --validate=false -f -; do sleep 1; done
-          cached() {
-            kubectl get --raw '/api/v1/namespaces/default/configmaps?resourceVersion=0' |
-              grep -o '"name":"m[0-9]*"' | cut -d'"' -f4 | xargs
-          }
-          for i in $(seq 90); do test "$(cached)" = "m1 m2 m3 m$NEW" && exit; sleep 1; done
-          cached; false
-          """);
+              until sed -n ${NEW}p maps.json | kubectl apply --validate=false -f -; do sleep 1; done
+              cached() {
+                kubectl get --raw '/api/v1/namespaces/default/configmaps?resourceVersion=0' |
+                  grep -o '"name":"m[0-9]*"' | cut -d'"' -f4 | xargs
+              }
+              for i in $(seq 90); do test "$(cached)" = "m1 m2 m3 m$NEW" && exit; sleep 1; done
+              cached; false
+              """);
     }
     assertThat(server.isAlive()).isTrue();
   }

@@ -97,9 +97,8 @@ class AccessTest {
     assertRefused(DENIED, () -> stranger.range(get("app/a")));
     assertRefused(DENIED, () -> stranger.grant(10));
     ImportPart.Builder part = ImportPart.newBuilder().setId(1).setRevision(1).setFirst(true);
-    assertThatThrownBy(
-            () ->
-                StoreClient.await(store.client(2).write(Command.newBuilder().setImportPart(part))))
+    assertThatThrownBy(() ->
+            StoreClient.await(store.client(2).write(Command.newBuilder().setImportPart(part))))
         .hasMessage(DENIED.text());
   }
 

@@ -18,11 +18,9 @@ class DiskReserveTest {
   @Test
   void allButPutsGrantsAndImportsMayUseIt() {
     assertThat(Command.getDescriptor().getFields())
-        .filteredOn(
-            kind ->
-                !mayUseIt(
-                    Command.newBuilder()
-                        .setField(kind, Command.getDefaultInstance().getField(kind))))
+        .filteredOn(kind ->
+            !mayUseIt(
+                Command.newBuilder().setField(kind, Command.getDefaultInstance().getField(kind))))
         .map(kind -> kind.getName())
         .containsExactly("put", "grant", "import_part");
     assertThat(List.of(new byte[0], new byte[] {-1})).noneMatch(service::mayUseReserve);

@@ -56,12 +56,11 @@ class FaultsTest {
   @BeforeEach
   void begin(@TempDir Path folder) {
     store =
-        new ReplicatedStore(
-            builder ->
-                builder
-                    .onDisk(folder)
-                    .parameter(StoreParameters.QUOTA, "128MiB")
-                    .checkpointPeriod(300));
+        new ReplicatedStore(builder ->
+            builder
+                .onDisk(folder)
+                .parameter(StoreParameters.QUOTA, "128MiB")
+                .checkpointPeriod(300));
   }
 
   @AfterEach
@@ -165,13 +164,12 @@ class FaultsTest {
     for (int i = 0; i < 20; i++) {
       int port = ports[i % 2];
       clients.add(
-          threads.submit(
-              () -> {
-                while (!countUntilDeath(port)) {
-                  deaths.incrementAndGet();
-                }
-                return null;
-              }));
+          threads.submit(() -> {
+            while (!countUntilDeath(port)) {
+              deaths.incrementAndGet();
+            }
+            return null;
+          }));
     }
     for (Future<?> client : clients) {
       client.get();

@@ -31,10 +31,9 @@ final class Inbox<T> implements StreamObserver<T> {
 
   @Override
   public void onError(Throwable failure) {
-    queue.add(
-        () -> {
-          throw Status.fromThrowable(failure).asRuntimeException();
-        });
+    queue.add(() -> {
+      throw Status.fromThrowable(failure).asRuntimeException();
+    });
   }
 
   @Override

@@ -48,12 +48,11 @@ class JetcdTest {
           .watch(
               text("app/"),
               WatchOption.builder().isPrefix(true).withRevision(1).build(),
-              Watch.listener(
-                  response ->
-                      response
-                          .getEvents()
-                          .forEach(
-                              e -> events.add(e.getEventType() + " " + e.getKeyValue().getKey()))));
+              Watch.listener(response ->
+                  response
+                      .getEvents()
+                      .forEach(
+                          e -> events.add(e.getEventType() + " " + e.getKeyValue().getKey()))));
       KV kv = alice.getKVClient();
       long shortLease = alice.getLeaseClient().grant(2).get().getID();
       kv.put(text("app/session"), text(""), PutOption.builder().withLeaseId(shortLease).build())

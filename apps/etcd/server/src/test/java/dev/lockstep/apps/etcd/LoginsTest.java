@@ -130,10 +130,9 @@ class LoginsTest {
             ElectionGrpc.getServiceDescriptor(),
             MaintenanceGrpc.getServiceDescriptor())
         .flatMap(service -> service.getMethods().stream())
-        .forEach(
-            method ->
-                assertThatThrownBy(() -> call(stranger, method), method.getFullMethodName())
-                    .hasMessageContaining(NO_USER));
+        .forEach(method ->
+            assertThatThrownBy(() -> call(stranger, method), method.getFullMethodName())
+                .hasMessageContaining(NO_USER));
     Json http = new Json(stranger.port);
     for (String path : List.of("kv/put", "kv/range", "watch", "lease/keepalive", "lock/lock")) {
       assertThat(http.post("/v3/" + path, KEY).body()).contains(NO_USER);

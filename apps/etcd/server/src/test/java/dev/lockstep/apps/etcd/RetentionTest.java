@@ -200,10 +200,8 @@ class RetentionTest {
       etcd.kv.put(Requests.put("k", VALUE).build());
     }
     assertThat(store.service.reclaimsSpace()).isTrue();
-    assertThatThrownBy(
-            () ->
-                IntStream.range(0, 30)
-                    .forEach(i -> etcd.kv.put(Requests.put("k" + i, VALUE).build())))
+    assertThatThrownBy(() ->
+            IntStream.range(0, 30).forEach(i -> etcd.kv.put(Requests.put("k" + i, VALUE).build())))
         .hasMessageContaining("space exceeded");
     assertThat(store.service.reclaimsSpace()).isFalse();
   }

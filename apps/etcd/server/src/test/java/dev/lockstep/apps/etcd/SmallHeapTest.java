@@ -125,14 +125,13 @@ class SmallHeapTest {
       value = ByteString.copyFrom(new byte[valueBytes]);
       call(Command.newBuilder().setGrant(LeaseGrantRequest.newBuilder().setId(LEASE).setTtl(2)));
       count =
-          heap.fill(
-              i ->
-                  call(
-                      Command.newBuilder()
-                          .setPut(
-                              Requests.put(("%0" + keyBytes + "d").formatted(i), "")
-                                  .setValue(value)
-                                  .setLease(lease))));
+          heap.fill(i ->
+              call(
+                  Command.newBuilder()
+                      .setPut(
+                          Requests.put(("%0" + keyBytes + "d").formatted(i), "")
+                              .setValue(value)
+                              .setLease(lease))));
     }
 
     Reply call(Command.Builder command) {

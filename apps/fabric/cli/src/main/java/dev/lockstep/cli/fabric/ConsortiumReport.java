@@ -47,10 +47,8 @@ record ConsortiumReport(Directory directory, Map<String, String> obstacles) {
                 + " to start and catch up. Every channel must have its organisation first.");
       }
     }
-    obstacles.forEach(
-        (channel, reason) ->
-            lines.add(
-                "The change waits for an update of channel " + channel + ": " + reason + "."));
+    obstacles.forEach((channel, reason) ->
+        lines.add("The change waits for an update of channel " + channel + ": " + reason + "."));
     return lines;
   }
 

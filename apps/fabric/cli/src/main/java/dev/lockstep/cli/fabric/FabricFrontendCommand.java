@@ -56,15 +56,14 @@ final class FabricFrontendCommand implements Callable<Integer> {
       Frontend frontend, CompletableFuture<String> failed, PrintWriter out) {
     frontend
         .whenCaughtUp()
-        .whenComplete(
-            (done, notYet) -> {
-              if (notYet != null) {
-                CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS)
-                    .execute(() -> serveWhenCaughtUp(frontend, failed, out));
-              } else {
-                serve(frontend, failed, out);
-              }
-            });
+        .whenComplete((done, notYet) -> {
+          if (notYet != null) {
+            CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS)
+                .execute(() -> serveWhenCaughtUp(frontend, failed, out));
+          } else {
+            serve(frontend, failed, out);
+          }
+        });
   }
 
   private static void serve(Frontend frontend, CompletableFuture<String> failed, PrintWriter out) {

@@ -91,11 +91,10 @@ final class FabricStatusCommand implements Callable<Integer> {
         .filter(each -> each.action() == Directory.Action.REMOVE_CHANNEL)
         .map(Directory.Approval::channel)
         .distinct()
-        .forEach(
-            channel ->
-                warnings.add(
-                    "further approvals will end channel %s; 'lockstep fabric remove --withdraw' takes one back"
-                        .formatted(channel)));
+        .forEach(channel ->
+            warnings.add(
+                "further approvals will end channel %s; 'lockstep fabric remove --withdraw' takes one back"
+                    .formatted(channel)));
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       List<Map<String, Object>> channels = new ArrayList<>();

@@ -52,11 +52,10 @@ class OrderingUpgradeTest {
       assertThat(service.run("upgrade DIR", early)).isNotZero();
       assertThat(early.toString()).contains("by themselves");
 
-      service.underLoad(
-          () -> {
-            service.run("roll DIR --timeout 300");
-            return awaitSwitch(service);
-          });
+      service.underLoad(() -> {
+        service.run("roll DIR --timeout 300");
+        return awaitSwitch(service);
+      });
       assertThat(service.run("upgrade DIR"))
           .contains("rules version " + RulesVersion.NEWEST, "is complete");
       service.submit().get();

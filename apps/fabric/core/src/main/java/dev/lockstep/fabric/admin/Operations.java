@@ -83,9 +83,8 @@ public record Operations(
       heights.replaceAll((channel, height) -> 0L); // what peers can get counts
       heights.putAll(frontend.heights());
     }
-    heights.forEach(
-        (channel, height) ->
-            gauge(registry, "ledger_blockchain_height", height, "channel", channel));
+    heights.forEach((channel, height) ->
+        gauge(registry, "ledger_blockchain_height", height, "channel", channel));
     String state = registry.scrape();
     registry.close();
     return frontend == null ? state : state + frontend.trafficMetrics();

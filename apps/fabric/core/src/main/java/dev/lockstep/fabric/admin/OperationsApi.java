@@ -35,17 +35,15 @@ public record OperationsApi(Supplier<Map<String, String>> failures, Supplier<Str
             .blocking(call -> health()),
         Route.get("/version", "version", "Name the release.")
             .open()
-            .blocking(
-                call ->
-                    Responses.json(
-                        HttpResponseStatus.OK, Responses.object().put("Version", version()))),
+            .blocking(call ->
+                Responses.json(
+                    HttpResponseStatus.OK, Responses.object().put("Version", version()))),
         Route.get("/metrics", "metrics", "Give the metrics to Prometheus.")
             .open()
-            .blocking(
-                call ->
-                    Response.of(
-                        "text/plain; version=0.0.4; charset=utf-8",
-                        metrics.get().getBytes(StandardCharsets.UTF_8))));
+            .blocking(call ->
+                Response.of(
+                    "text/plain; version=0.0.4; charset=utf-8",
+                    metrics.get().getBytes(StandardCharsets.UTF_8))));
   }
 
   private Response health() {
@@ -58,9 +56,8 @@ public record OperationsApi(Supplier<Map<String, String>> failures, Supplier<Str
             .put("time", Instant.now().toString());
     if (!failed.isEmpty()) {
       ArrayNode checks = body.putArray("failed_checks");
-      failed.forEach(
-          (component, reason) ->
-              checks.addObject().put("component", component).put("reason", reason));
+      failed.forEach((component, reason) ->
+          checks.addObject().put("component", component).put("reason", reason));
     }
     return Responses.json(status, body);
   }

@@ -96,17 +96,16 @@ public final class ParticipationApi {
   private static Route route(Route.Builder route, Handler handler) {
     return route
         .open()
-        .blocking(
-            call -> {
-              try {
-                return handler.answer(call);
-              } catch (RefusedException e) {
-                return Responses.error(BAD_REQUEST, String.valueOf(e.getMessage()));
-              } catch (IOException e) {
-                return Responses.error(
-                    HttpResponseStatus.SERVICE_UNAVAILABLE, String.valueOf(e.getMessage()));
-              }
-            });
+        .blocking(call -> {
+          try {
+            return handler.answer(call);
+          } catch (RefusedException e) {
+            return Responses.error(BAD_REQUEST, String.valueOf(e.getMessage()));
+          } catch (IOException e) {
+            return Responses.error(
+                HttpResponseStatus.SERVICE_UNAVAILABLE, String.valueOf(e.getMessage()));
+          }
+        });
   }
 
   private static String channel(Request call) throws RefusedException {

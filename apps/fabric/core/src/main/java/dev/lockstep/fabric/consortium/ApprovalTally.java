@@ -88,11 +88,10 @@ final class ApprovalTally {
   }
 
   boolean withdraw(Node sender, Action action, String channel) {
-    return approvals.removeIf(
-        each ->
-            each.node() == sender.id()
-                && each.action() == action
-                && each.channel().equals(channel)
-                && !each.late());
+    return approvals.removeIf(each ->
+        each.node() == sender.id()
+            && each.action() == action
+            && each.channel().equals(channel)
+            && !each.late());
   }
 }

@@ -171,9 +171,8 @@ public final class Consortium {
     SortedMap<Integer, Node> all = new TreeMap<>();
     founders
         .keys()
-        .forEach(
-            (id, key) ->
-                all.put(id, new Node(new View.Member(id, 1), key, Role.MEMBER, 0, null, null)));
+        .forEach((id, key) ->
+            all.put(id, new Node(new View.Member(id, 1), key, Role.MEMBER, 0, null, null)));
     return all;
   }
 
@@ -282,11 +281,10 @@ public final class Consortium {
         nodes.isEmpty() ? List.copyOf(foundingNodes().values()) : directory().members();
     long own =
         members.stream()
-            .filter(
-                node ->
-                    node.record() == null
-                        ? !founders.replaceable()
-                        : node.record().mspId().equals(mspId))
+            .filter(node ->
+                node.record() == null
+                    ? !founders.replaceable()
+                    : node.record().mspId().equals(mspId))
             .count();
     if (own < members.size()
         && own < NodeSet.quorum(members.size(), NodeSet.faults(members.size()))) {
@@ -479,10 +477,9 @@ public final class Consortium {
       return false;
     }
     nodes.replaceAll((id, node) -> node.with(next.contains(node) ? Role.MEMBER : Role.RETIRED));
-    approvals.removeIf(
-        each ->
-            each.action() == Action.CANCEL_CHANGE
-                || Objects.requireNonNull(nodes.get(each.node())).role() == Role.RETIRED);
+    approvals.removeIf(each ->
+        each.action() == Action.CANCEL_CHANGE
+            || Objects.requireNonNull(nodes.get(each.node())).role() == Role.RETIRED);
     return true;
   }
 

@@ -29,14 +29,11 @@ public final class NodeOrganisations {
   private static Access admit(Access access, int node, Authority authority) {
     Organisation own =
         access.organisations().stream()
-            .filter(
-                each ->
-                    each.authorities().stream().anyMatch(its -> its.key().equals(authority.key())))
+            .filter(each ->
+                each.authorities().stream().anyMatch(its -> its.key().equals(authority.key())))
             .findFirst()
-            .orElseGet(
-                () ->
-                    new Organisation(
-                        nameOf(node), List.of(authority), List.of(), Access.SHARED_ROLES));
+            .orElseGet(() ->
+                new Organisation(nameOf(node), List.of(authority), List.of(), Access.SHARED_ROLES));
     return Organisations.give(access, own, node);
   }
 

@@ -40,10 +40,8 @@ public record NodeSet(
       Map<Integer, InetSocketAddress> addresses,
       List<NodeIdentity> signers) {
     Map<Integer, Server> servers = new LinkedHashMap<>();
-    addresses.forEach(
-        (id, at) ->
-            servers.put(
-                id, new Server(at.getHostString(), at.getPort(), cluster.member(id).tlsPin())));
+    addresses.forEach((id, at) ->
+        servers.put(id, new Server(at.getHostString(), at.getPort(), cluster.member(id).tlsPin())));
     Set<Integer> members =
         cluster.members().stream().map(ClusterConfig.Member::id).collect(Collectors.toSet());
     return new NodeSet(servers, signers, members, cluster.faults(), Map.of());

@@ -297,15 +297,14 @@ final class DeliverStream implements Budget.Holder {
   }
 
   private void abort(io.grpc.Status status) {
-    executor.execute(
-        () -> {
-          synchronized (this) {
-            if (!over) {
-              finish();
-              call.onError(status.asRuntimeException());
-            }
-          }
-        });
+    executor.execute(() -> {
+      synchronized (this) {
+        if (!over) {
+          finish();
+          call.onError(status.asRuntimeException());
+        }
+      }
+    });
   }
 
   /** Lets go of everything but the call. */

@@ -60,12 +60,9 @@ public final class ChainRecovery {
     longest =
         ends.stream()
             .max(Comparator.comparingLong(End::number))
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "no frontend here has blocks of channel "
-                            + channel
-                            + "; add --from-folder"));
+            .orElseThrow(() ->
+                new IOException(
+                    "no frontend here has blocks of channel " + channel + "; add --from-folder"));
     for (Path node : service.nodes()) {
       Path data = node.resolve(NodeFile.read(node).data());
       Optional<End> own = endOf(data.resolve(channel));

@@ -66,11 +66,10 @@ public final class Operator implements AutoCloseable {
     for (ReplicaDirectory node : members()) {
       int id = node.settings().id();
       if (directory.pending().stream()
-          .anyMatch(
-              each ->
-                  each.node() == id
-                      && each.action() == Directory.Action.REMOVE_CHANNEL
-                      && each.channel().equals(channel))) {
+          .anyMatch(each ->
+              each.node() == id
+                  && each.action() == Directory.Action.REMOVE_CHANNEL
+                  && each.channel().equals(channel))) {
         any |= client.propose(id, node.credentials(), addition(directory, channel)).isAccepted();
       }
     }

@@ -41,11 +41,10 @@ public record OrdererEnvironment(Map<String, String> variables) {
 
   private Set<String> names(boolean understood) {
     Set<String> names = new TreeSet<>(variables.keySet());
-    names.removeIf(
-        name ->
-            !name.matches("ORDERER_[A-Z]+_.*")
-                || get(name) == null
-                || name.matches(UNDERSTOOD) != understood);
+    names.removeIf(name ->
+        !name.matches("ORDERER_[A-Z]+_.*")
+            || get(name) == null
+            || name.matches(UNDERSTOOD) != understood);
     return names;
   }
 

@@ -88,13 +88,9 @@ public final class PublicFiles {
     Map<X509Certificate, List<Integer>> nodes = new LinkedHashMap<>();
     cards.forEach(
         card -> nodes.computeIfAbsent(card.authority(), any -> new ArrayList<>()).add(card.id()));
-    nodes.forEach(
-        (authority, ids) ->
-            builder.organisation(
-                NodeOrganisations.nameOf(ids.get(0)),
-                List.of(authority),
-                ids,
-                Access.SHARED_ROLES));
+    nodes.forEach((authority, ids) ->
+        builder.organisation(
+            NodeOrganisations.nameOf(ids.get(0)), List.of(authority), ids, Access.SHARED_ROLES));
   }
 
   /** Whether the group has admitted the node's organisation, if it has organisations. */
@@ -181,11 +177,10 @@ public final class PublicFiles {
     ReplicaCredentials own = ReplicaCredentials.load(node);
     return cluster
         .everybody()
-        .filter(
-            member ->
-                node.endsWith("replica-" + member.id())
-                    && member.signingKey().equals(own.signingPublicKey())
-                    && member.tlsPin().equals(own.tlsPin()))
+        .filter(member ->
+            node.endsWith("replica-" + member.id())
+                && member.signingKey().equals(own.signingPublicKey())
+                && member.tlsPin().equals(own.tlsPin()))
         .findFirst()
         .orElseThrow(
             () -> new IOException(from.resolve(CLUSTER) + " does not name the keys of " + node))

@@ -128,13 +128,12 @@ public final class BorrowedSignatures {
       }
     }
     new HashMap<>(loans)
-        .forEach(
-            (lender, loan) -> {
-              if (loan.isSpent() || !present.contains(lender)) {
-                loan.stream.cancel();
-                loans.remove(lender);
-              }
-            });
+        .forEach((lender, loan) -> {
+          if (loan.isSpent() || !present.contains(lender)) {
+            loan.stream.cancel();
+            loans.remove(lender);
+          }
+        });
   }
 
   private void examine(Metadata lent, CertifiedBlock block, ChannelConfig config)

@@ -469,11 +469,10 @@ public final class ChainFollower implements AutoCloseable {
   /** Closes it, and runs a task once the target will be called no more. */
   public void closeThen(Runnable afterwards) {
     ticks.cancel(false);
-    post(
-        () -> {
-          over = true;
-          nodes.forEach(this::cancel);
-          afterwards.run();
-        });
+    post(() -> {
+      over = true;
+      nodes.forEach(this::cancel);
+      afterwards.run();
+    });
   }
 }

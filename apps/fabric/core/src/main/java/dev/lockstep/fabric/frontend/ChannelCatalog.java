@@ -140,11 +140,10 @@ final class ChannelCatalog implements AutoCloseable {
   void lookSoon() {
     try {
       if (lookQueued.compareAndSet(false, true)) {
-        looker.execute(
-            () -> {
-              lookQueued.set(false);
-              lookNow();
-            });
+        looker.execute(() -> {
+          lookQueued.set(false);
+          lookNow();
+        });
       }
     } catch (RejectedExecutionException e) {
       LOG.debug("the frontend is closed");

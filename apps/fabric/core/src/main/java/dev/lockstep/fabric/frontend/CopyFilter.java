@@ -253,14 +253,13 @@ final class CopyFilter {
       long since = nanos.getAsLong();
       orders
           .apply(envelope)
-          .thenAccept(
-              answer -> {
-                // Nobody was to submit an envelope that is refused.
-                if (answer.status() == Status.SUCCESS) {
-                  onSubmitted(since, isLate ? ahead : List.of());
-                }
-                verdict.complete(answer);
-              });
+          .thenAccept(answer -> {
+            // Nobody was to submit an envelope that is refused.
+            if (answer.status() == Status.SUCCESS) {
+              onSubmitted(since, isLate ? ahead : List.of());
+            }
+            verdict.complete(answer);
+          });
     }
   }
 }

@@ -226,16 +226,15 @@ public final class Frontend implements AutoCloseable {
   }
 
   private void follow(FrontendChannel channel) {
-    links.follow(
-        (sources, nodes) ->
-            new ChainFollower(
-                channel.ledger().channel(),
-                sources,
-                nodes.signers(),
-                nodes::isQuorum,
-                channel,
-                executor,
-                failed::complete));
+    links.follow((sources, nodes) ->
+        new ChainFollower(
+            channel.ledger().channel(),
+            sources,
+            nodes.signers(),
+            nodes::isQuorum,
+            channel,
+            executor,
+            failed::complete));
   }
 
   /** Asks the group for its channels and nodes now, rather than within a few seconds. */
@@ -264,13 +263,12 @@ public final class Frontend implements AutoCloseable {
   private CompletableFuture<Void> whenAsLongAsTheGroup() {
     return catalog
         .look()
-        .thenCompose(
-            heights ->
-                CompletableFuture.allOf(
-                    heights.stream()
-                        .filter(each -> channels.containsKey(each.channel()))
-                        .map(each -> catchUp(channels.get(each.channel()), each.height()))
-                        .toArray(CompletableFuture<?>[]::new)));
+        .thenCompose(heights ->
+            CompletableFuture.allOf(
+                heights.stream()
+                    .filter(each -> channels.containsKey(each.channel()))
+                    .map(each -> catchUp(channels.get(each.channel()), each.height()))
+                    .toArray(CompletableFuture<?>[]::new)));
   }
 
   /** {@code up} and {@code roll} wait while these lines show progress. */

@@ -101,14 +101,13 @@ final class FrontendServer implements AutoCloseable {
         ServerServiceDefinition.builder(Wire.SERVICE)
             .addMethod(
                 Wire.BROADCAST,
-                ServerCalls.asyncBidiStreamingCall(
-                    responses -> {
-                      BroadcastStream stream =
-                          new BroadcastStream(
-                              (ServerCallStreamObserver<byte[]>) responses, orders.get(), memory);
-                      stream.begin();
-                      return stream;
-                    }))
+                ServerCalls.asyncBidiStreamingCall(responses -> {
+                  BroadcastStream stream =
+                      new BroadcastStream(
+                          (ServerCallStreamObserver<byte[]>) responses, orders.get(), memory);
+                  stream.begin();
+                  return stream;
+                }))
             .addMethod(
                 Wire.DELIVER,
                 ServerCalls.asyncBidiStreamingCall(

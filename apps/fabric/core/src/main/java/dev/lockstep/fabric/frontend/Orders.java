@@ -126,18 +126,17 @@ final class Orders {
       // If the nodes forbid it, they have a newer configuration, which may be one of maintenance.
       return submitter
           .submit(bytes, false, caller)
-          .thenCompose(
-              ordered ->
-                  ordered.status() == Status.FORBIDDEN
-                      ? again(
-                          bytes,
-                          envelope,
-                          signed,
-                          attempts - 1,
-                          caller,
-                          verdict.channelId(),
-                          new Verdict(ordered.status(), ordered.info(), config.sequence() + 1))
-                      : CompletableFuture.completedFuture(ordered));
+          .thenCompose(ordered ->
+              ordered.status() == Status.FORBIDDEN
+                  ? again(
+                      bytes,
+                      envelope,
+                      signed,
+                      attempts - 1,
+                      caller,
+                      verdict.channelId(),
+                      new Verdict(ordered.status(), ordered.info(), config.sequence() + 1))
+                  : CompletableFuture.completedFuture(ordered));
     }
     try {
       NodeRules.check(config, verdict.proposalOrNull().next(), nodes.get());
@@ -154,17 +153,15 @@ final class Orders {
     Envelope wrapped = ConfigEnvelopes.wrap(verdict.proposalOrNull(), identity, Instant.now());
     return submitter
         .submit(wrapped.toByteString(), true, caller)
-        .thenCompose(
-            ordered -> {
-              FrontendChannel channel = channels.apply(verdict.channelId());
-              if (channel != null && ordered.status() == Status.SUCCESS) {
-                channel.updates().onAnswered(envelope);
-              }
-              return ordered.isStale()
-                  ? again(
-                      bytes, envelope, signed, attempts - 1, caller, verdict.channelId(), ordered)
-                  : CompletableFuture.completedFuture(ordered);
-            });
+        .thenCompose(ordered -> {
+          FrontendChannel channel = channels.apply(verdict.channelId());
+          if (channel != null && ordered.status() == Status.SUCCESS) {
+            channel.updates().onAnswered(envelope);
+          }
+          return ordered.isStale()
+              ? again(bytes, envelope, signed, attempts - 1, caller, verdict.channelId(), ordered)
+              : CompletableFuture.completedFuture(ordered);
+        });
   }
 
   private ChannelConfig configOrNull(String channel) {
@@ -193,10 +190,9 @@ final class Orders {
         .whenAt(stale.sequence())
         .orTimeout(CONFIG_WAIT_SECONDS, TimeUnit.SECONDS)
         .handle((at, late) -> late == null)
-        .thenCompose(
-            known ->
-                known
-                    ? take(bytes, envelope, signed, attempts, caller)
-                    : refused(Status.SERVICE_UNAVAILABLE, stale.info()));
+        .thenCompose(known ->
+            known
+                ? take(bytes, envelope, signed, attempts, caller)
+                : refused(Status.SERVICE_UNAVAILABLE, stale.info()));
   }
 }

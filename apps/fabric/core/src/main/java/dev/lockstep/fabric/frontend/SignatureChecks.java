@@ -36,15 +36,14 @@ final class SignatureChecks {
     synchronized (queue) {
       queue.add(waiting);
     }
-    executor.execute(
-        () -> {
-          try {
-            waiting.checked.complete(check.getAsBoolean());
-          } finally {
-            waiting.checked.complete(false);
-            report();
-          }
-        });
+    executor.execute(() -> {
+      try {
+        waiting.checked.complete(check.getAsBoolean());
+      } finally {
+        waiting.checked.complete(false);
+        report();
+      }
+    });
     return result;
   }
 

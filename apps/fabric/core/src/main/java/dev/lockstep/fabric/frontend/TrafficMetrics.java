@@ -72,15 +72,12 @@ final class TrafficMetrics implements DeliverEvents {
     Tags labels = labels(envelope);
     return order
         .apply(envelope)
-        .thenApply(
-            verdict -> {
-              Tags tags = labels.and("status", verdict.status().name());
-              count("broadcast_processed_count", tags);
-              durations
-                  .computeIfAbsent(tags, this::duration)
-                  .record((System.nanoTime() - start) / 1e9);
-              return verdict;
-            });
+        .thenApply(verdict -> {
+          Tags tags = labels.and("status", verdict.status().name());
+          count("broadcast_processed_count", tags);
+          durations.computeIfAbsent(tags, this::duration).record((System.nanoTime() - start) / 1e9);
+          return verdict;
+        });
   }
 
   private DistributionSummary duration(Tags tags) {

@@ -133,15 +133,14 @@ public final class Gateway implements AutoCloseable {
     }
     CompletableFuture<BroadcastResponse> first = new CompletableFuture<>();
     ask(left.get(0), envelope, first::complete);
-    return first.thenCompose(
-        answer -> {
-          if (answer.getStatus() == Status.SUCCESS) {
-            return CompletableFuture.completedFuture(null);
-          }
-          return answer.getStatusValue() / 100 == CLIENT_ERRORS
-              ? CompletableFuture.failedFuture(new IOException("ABORTED: " + describe(answer)))
-              : askInTurn(left.subList(1, left.size()), envelope, describe(answer));
-        });
+    return first.thenCompose(answer -> {
+      if (answer.getStatus() == Status.SUCCESS) {
+        return CompletableFuture.completedFuture(null);
+      }
+      return answer.getStatusValue() / 100 == CLIENT_ERRORS
+          ? CompletableFuture.failedFuture(new IOException("ABORTED: " + describe(answer)))
+          : askInTurn(left.subList(1, left.size()), envelope, describe(answer));
+    });
   }
 
   private static String describe(BroadcastResponse answer) {
@@ -173,11 +172,10 @@ public final class Gateway implements AutoCloseable {
     call.request(1);
     call.sendMessage(envelope);
     // Only now, because a call must not be used by two threads at a time.
-    reply.whenComplete(
-        (message, failure) -> {
-          call.cancel(null, ANSWERED);
-          answers.accept(failure == null ? parse(message) : failed(failure));
-        });
+    reply.whenComplete((message, failure) -> {
+      call.cancel(null, ANSWERED);
+      answers.accept(failure == null ? parse(message) : failed(failure));
+    });
   }
 
   private static BroadcastResponse parse(byte[] message) {

@@ -257,12 +257,11 @@ public final class Load {
         envelope ->
             gateway
                 .submit(envelope)
-                .exceptionally(
-                    error -> {
-                      Throwable cause = error.getCause() == null ? error : error.getCause();
-                      fail("a submission ended in " + cause.getMessage());
-                      return null;
-                    }));
+                .exceptionally(error -> {
+                  Throwable cause = error.getCause() == null ? error : error.getCause();
+                  fail("a submission ended in " + cause.getMessage());
+                  return null;
+                }));
   }
 
   private void produce(Envelopes make, Semaphore room, Consumer<Envelope> sender) {

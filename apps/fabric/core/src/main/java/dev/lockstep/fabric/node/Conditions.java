@@ -43,14 +43,13 @@ final class Conditions {
           .filter(config -> !paused.contains(config.channelId()))
           .filter(config -> node.record() != null && !Outsiders.isKnown(config, node))
           .findFirst()
-          .ifPresent(
-              config ->
-                  all.add(
-                      ServiceCondition.warning(
-                          Outsiders.describe(node, config),
-                          node.role().isMember()
-                              ? "It gets all blocks of that channel. Add its organisation to the channel, or remove the node."
-                              : "Add its organisation to the channel, so that the node can join.")));
+          .ifPresent(config ->
+              all.add(
+                  ServiceCondition.warning(
+                      Outsiders.describe(node, config),
+                      node.role().isMember()
+                          ? "It gets all blocks of that channel. Add its organisation to the channel, or remove the node."
+                          : "Add its organisation to the channel, so that the node can join.")));
     }
     return all;
   }

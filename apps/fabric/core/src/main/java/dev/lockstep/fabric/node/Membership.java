@@ -92,12 +92,11 @@ final class Membership implements AutoCloseable {
     this.client = client;
     manager = new GroupManager(cluster, proxy, List.of(new ManagerKey(credentials.signingKey())));
     thread =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread made = new Thread(task, "fabric-" + id + "-membership");
-              made.setDaemon(true);
-              return made;
-            });
+        Executors.newSingleThreadScheduledExecutor(task -> {
+          Thread made = new Thread(task, "fabric-" + id + "-membership");
+          made.setDaemon(true);
+          return made;
+        });
   }
 
   void start() {
@@ -153,10 +152,8 @@ final class Membership implements AutoCloseable {
     }
     Set<String> removed = channels.directory().removed();
     if (goal.stream()
-        .anyMatch(
-            each ->
-                !removed.contains(each.channel())
-                    && channels.height(each.channel()) < each.height())) {
+        .anyMatch(each ->
+            !removed.contains(each.channel()) && channels.height(each.channel()) < each.height())) {
       return false;
     }
     // After a restore the view can be ahead of the directory.

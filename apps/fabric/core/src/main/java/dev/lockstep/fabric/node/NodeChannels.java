@@ -83,12 +83,11 @@ final class NodeChannels implements OrderingService.Listener, AutoCloseable {
             (channel, height) -> missingBelow.merge(channel, height, Math::max),
             onFatal);
     fetcher =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, "fabric-" + id + "-history");
-              thread.setDaemon(true);
-              return thread;
-            });
+        Executors.newSingleThreadScheduledExecutor(task -> {
+          Thread thread = new Thread(task, "fabric-" + id + "-history");
+          thread.setDaemon(true);
+          return thread;
+        });
   }
 
   /** Opens the chain that begins with this block. */
@@ -120,16 +119,15 @@ final class NodeChannels implements OrderingService.Listener, AutoCloseable {
   }
 
   private void follow(NodeLinks others, String channel) {
-    others.follow(
-        (sources, nodes) ->
-            new ChainFollower(
-                channel,
-                sources,
-                nodes.signers(),
-                nodes::includesCorrect,
-                new Missing(channel),
-                executor,
-                onFatal));
+    others.follow((sources, nodes) ->
+        new ChainFollower(
+            channel,
+            sources,
+            nodes.signers(),
+            nodes::includesCorrect,
+            new Missing(channel),
+            executor,
+            onFatal));
   }
 
   @Nullable Ledger ledger(String channel) {
@@ -210,19 +208,18 @@ final class NodeChannels implements OrderingService.Listener, AutoCloseable {
   }
 
   private void fetchHistory(NodeLinks others) {
-    onboarding.forEach(
-        (channel, tip) -> {
-          try {
-            if (history.adopt(channel, tip) || history.fetch(channel, tip, others.sources())) {
-              add(history.open(channel, tip));
-              onboarding.remove(channel);
-            }
-          } catch (IOException | RuntimeException e) {
-            if (!fetcher.isShutdown()) {
-              fail(channel, e);
-            }
-          }
-        });
+    onboarding.forEach((channel, tip) -> {
+      try {
+        if (history.adopt(channel, tip) || history.fetch(channel, tip, others.sources())) {
+          add(history.open(channel, tip));
+          onboarding.remove(channel);
+        }
+      } catch (IOException | RuntimeException e) {
+        if (!fetcher.isShutdown()) {
+          fail(channel, e);
+        }
+      }
+    });
   }
 
   /** Signs and stores the blocks that {@code fabric resume} has verified and left here. */

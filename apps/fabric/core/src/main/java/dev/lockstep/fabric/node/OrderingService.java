@@ -264,13 +264,12 @@ public final class OrderingService
   private byte[] heights() {
     return Commands.heights(
         channels.served().stream()
-            .map(
-                channel ->
-                    new Commands.ChannelHeight(
-                        channel.id(),
-                        channel.height(),
-                        channel.rules.sequence(),
-                        channel.cutter.size()))
+            .map(channel ->
+                new Commands.ChannelHeight(
+                    channel.id(),
+                    channel.height(),
+                    channel.rules.sequence(),
+                    channel.cutter.size()))
             .toList());
   }
 

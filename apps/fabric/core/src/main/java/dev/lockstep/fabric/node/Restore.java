@@ -25,10 +25,9 @@ record Restore(long instance, @Nullable View view) {
     List<Long> instances = Generations.restoresUnderSecondRules(cluster.domains(), cluster.view());
     List<Domains.Restored> entries =
         cluster.domains().restored().stream()
-            .filter(
-                each ->
-                    GroupRule.KNOWN_RESTORES.holdsIn(
-                        Objects.requireNonNullElse(each.view(), cluster.view())))
+            .filter(each ->
+                GroupRule.KNOWN_RESTORES.holdsIn(
+                    Objects.requireNonNullElse(each.view(), cluster.view())))
             .toList();
     // Of two at one instance, the later one has replaced the earlier one.
     Map<Long, Restore> restores = new TreeMap<>();

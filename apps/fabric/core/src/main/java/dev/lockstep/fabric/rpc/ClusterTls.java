@@ -35,16 +35,15 @@ final class ClusterTls {
         SslContextBuilder.forServer(identity.keyManager())
             .clientAuth(ClientAuth.REQUIRE)
             .trustManager(
-                new Judge(
-                    chain -> {
-                      ClusterTrust trust = cluster.trust();
-                      trust.follow(views.newest(cluster.view()));
-                      return trust.isClient(chain)
-                          && !trust.isRevoked(
-                              ClusterTrust.identity(chain[0]),
-                              trust.claimsOrNull(chain[0]),
-                              revoked::contains);
-                    })));
+                new Judge(chain -> {
+                  ClusterTrust trust = cluster.trust();
+                  trust.follow(views.newest(cluster.view()));
+                  return trust.isClient(chain)
+                      && !trust.isRevoked(
+                          ClusterTrust.identity(chain[0]),
+                          trust.claimsOrNull(chain[0]),
+                          revoked::contains);
+                })));
   }
 
   /** For a client of the group that connects to the node with this TLS key. */

@@ -105,17 +105,14 @@ public final class NodeLinks implements AutoCloseable {
     Map<Integer, GrpcNodeSource> old = new HashMap<>(sources);
     sources.clear();
     allServers(next)
-        .forEach(
-            (node, server) -> {
-              if (node != self) {
-                GrpcNodeSource kept = server.equals(before.get(node)) ? old.remove(node) : null;
-                sources.put(
-                    node,
-                    kept != null
-                        ? kept
-                        : new GrpcNodeSource(cluster, client, signer, node, server));
-              }
-            });
+        .forEach((node, server) -> {
+          if (node != self) {
+            GrpcNodeSource kept = server.equals(before.get(node)) ? old.remove(node) : null;
+            sources.put(
+                node,
+                kept != null ? kept : new GrpcNodeSource(cluster, client, signer, node, server));
+          }
+        });
     old.values().forEach(GrpcNodeSource::close);
   }
 

@@ -89,11 +89,10 @@ public final class NodeServer implements AutoCloseable {
   }
 
   private static ServerCallHandler<byte[], byte[]> answering(UnaryOperator<byte[]> answer) {
-    return ServerCalls.asyncUnaryCall(
-        (request, response) -> {
-          response.onNext(answer.apply(request));
-          response.onCompleted();
-        });
+    return ServerCalls.asyncUnaryCall((request, response) -> {
+      response.onNext(answer.apply(request));
+      response.onCompleted();
+    });
   }
 
   public int port() {

@@ -103,15 +103,14 @@ class UpdateRulesTest {
         "the consensus type is 'solo'",
         admin);
     assertRefused(
-        ordererUpdate(
-            group ->
-                group.putValues(
-                    "BatchSize",
-                    ConfigValue.newBuilder()
-                        .setVersion(1)
-                        .setModPolicy("Admins")
-                        .setValue(ByteString.copyFromUtf8("x"))
-                        .build())),
+        ordererUpdate(group ->
+            group.putValues(
+                "BatchSize",
+                ConfigValue.newBuilder()
+                    .setVersion(1)
+                    .setModPolicy("Admins")
+                    .setValue(ByteString.copyFromUtf8("x"))
+                    .build())),
         "the value BatchSize in /Channel/Orderer is malformed",
         admin);
   }
@@ -197,11 +196,9 @@ class UpdateRulesTest {
   void elementsHaveAModPolicyThatIsOne() {
     for (String policy : new String[] {"", "/", "a//b", "a b", ".", "/Channel/Ad*mins"}) {
       assertRefused(
-          ordererUpdate(
-              group ->
-                  group.putValues(
-                      "BatchSize",
-                      value(1, batch(1, 2, 2)).toBuilder().setModPolicy(policy).build())),
+          ordererUpdate(group ->
+              group.putValues(
+                  "BatchSize", value(1, batch(1, 2, 2)).toBuilder().setModPolicy(policy).build())),
           "invalid mod_policy for element [Value]  /Channel/Orderer/BatchSize",
           admin);
     }

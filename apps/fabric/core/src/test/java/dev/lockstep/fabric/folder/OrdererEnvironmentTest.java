@@ -67,10 +67,9 @@ class OrdererEnvironmentTest {
         .hasMessageContaining("true or false");
     assertThatThrownBy(() -> of("ADMIN_TLS_ENABLED=true").apply(NODE))
         .hasMessageContaining("ORDERER_ADMIN_TLS_CERTIFICATE");
-    assertThatThrownBy(
-            () ->
-                of("ADMIN_TLS_ENABLED=true", "ADMIN_TLS_CERTIFICATE=a", "ADMIN_TLS_PRIVATEKEY=b")
-                    .apply(NODE))
+    assertThatThrownBy(() ->
+            of("ADMIN_TLS_ENABLED=true", "ADMIN_TLS_CERTIFICATE=a", "ADMIN_TLS_PRIVATEKEY=b")
+                .apply(NODE))
         .hasMessageContaining("ORDERER_ADMIN_TLS_CLIENTROOTCAS");
     try (Endpoints endpoints = new Endpoints(Path.of("."))) {
       assertThatThrownBy(() -> endpoints.startAdmin(EndpointFile.plain("0.0.0.0:0"), null))

@@ -92,12 +92,11 @@ class LoadRunTest {
       AtomicBoolean isStopped = new AtomicBoolean();
       Load.Result result =
           new Load(settings)
-              .run(
-                  () -> {
-                    if (!isStopped.getAndSet(true)) {
-                      service.stop(0);
-                    }
-                  });
+              .run(() -> {
+                if (!isStopped.getAndSet(true)) {
+                  service.stop(0);
+                }
+              });
       assertThat(result.envelopesPerSecond()).isPositive();
     }
   }

@@ -182,12 +182,11 @@ final class SimulatedOrdering {
       if (each.runs && (each == first || everywhere)) {
         each.orders
             .take(envelope)
-            .thenAccept(
-                verdict -> {
-                  if (each.runs) {
-                    onAnswer(envelope, update, verdict, answered);
-                  }
-                });
+            .thenAccept(verdict -> {
+              if (each.runs) {
+                onAnswer(envelope, update, verdict, answered);
+              }
+            });
       }
     }
     world.time.after(

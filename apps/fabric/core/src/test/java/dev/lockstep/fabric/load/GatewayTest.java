@@ -53,12 +53,11 @@ class GatewayTest {
                 ServerServiceDefinition.builder(Wire.SERVICE)
                     .addMethod(
                         Wire.BROADCAST,
-                        ServerCalls.asyncBidiStreamingCall(
-                            responses -> {
-                              streams.incrementAndGet();
-                              responses.onNext(answer);
-                              return new Ignored();
-                            }))
+                        ServerCalls.asyncBidiStreamingCall(responses -> {
+                          streams.incrementAndGet();
+                          responses.onNext(answer);
+                          return new Ignored();
+                        }))
                     .build())
             .build()
             .start();

@@ -58,12 +58,11 @@ class MspManagerTest {
     assertThat(memberOrNull("extra/outsider-orderer1.ord", "OrdererMSP")).isNull();
     assertThat(memberOrNull("extra/revoked-user.org1", "Org1MSP")).isNull();
     assertThat(Samples.config("raftsig10").msps())
-        .satisfies(
-            without ->
-                assertThat(
-                        without.memberOrNull(
-                            Samples.signer("extra/revoked-user.org1", "Org1MSP").serialized()))
-                    .isNotNull());
+        .satisfies(without ->
+            assertThat(
+                    without.memberOrNull(
+                        Samples.signer("extra/revoked-user.org1", "Org1MSP").serialized()))
+                .isNotNull());
     ByteString pem = TestAuthority.pem(orderer.certificate());
     assertThat(msps.memberOrNull(TestAuthority.serialized("Org1MSP", pem))).isNull();
     assertThat(msps.memberOrNull(TestAuthority.serialized("NoSuchMSP", pem))).isNull();

@@ -233,12 +233,11 @@ class MspRulesTest {
         ofAdmin(
             "malformed string",
             admin()
-                .with(
-                    draft ->
-                        draft.subject =
-                            new X500NameBuilder()
-                                .addRDN(BCStyle.CN, new DERPrintableString("a_b"))
-                                .build())
+                .with(draft ->
+                    draft.subject =
+                        new X500NameBuilder()
+                            .addRDN(BCStyle.CN, new DERPrintableString("a_b"))
+                            .build())
                 .pem()),
         ofAdmin(
             "cannot read a certificate",

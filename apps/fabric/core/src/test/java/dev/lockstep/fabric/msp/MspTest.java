@@ -212,13 +212,12 @@ class MspTest {
     assertThatThrownBy(() -> Msp.of(organization().addTlsRootCerts(leaf).build()))
         .hasMessageContaining("is not one of an authority");
     ByteString stranger = TestAuthority.root("other").below("below").pem();
-    assertThatThrownBy(
-            () ->
-                Msp.of(
-                    organization()
-                        .addTlsRootCerts(root.pem())
-                        .addTlsIntermediateCerts(stranger)
-                        .build()))
+    assertThatThrownBy(() ->
+            Msp.of(
+                organization()
+                    .addTlsRootCerts(root.pem())
+                    .addTlsIntermediateCerts(stranger)
+                    .build()))
         .hasMessageContaining("no authority of the organisation issued the certificate");
     FabricMSPConfig.Builder otherHash = organization();
     otherHash.getCryptoConfigBuilder().setSignatureHashFamily("SHA3");

@@ -208,31 +208,27 @@ public final class TestOrganizations {
     boolean whole = !old.getGroupsMap().keySet().equals(next.getGroupsMap().keySet());
     ConfigGroup.Builder written = whole ? old.toBuilder().clearGroups() : ConfigGroup.newBuilder();
     next.getValuesMap()
-        .forEach(
-            (name, value) -> {
-              ConfigValue was = old.getValuesOrThrow(name);
-              if (!was.getValue().equals(value.getValue())) {
-                written.putValues(name, value.toBuilder().setVersion(was.getVersion() + 1).build());
-              }
-            });
+        .forEach((name, value) -> {
+          ConfigValue was = old.getValuesOrThrow(name);
+          if (!was.getValue().equals(value.getValue())) {
+            written.putValues(name, value.toBuilder().setVersion(was.getVersion() + 1).build());
+          }
+        });
     next.getPoliciesMap()
-        .forEach(
-            (name, policy) -> {
-              ConfigPolicy was = old.getPoliciesOrThrow(name);
-              if (!was.getPolicy().equals(policy.getPolicy())) {
-                written.putPolicies(
-                    name, policy.toBuilder().setVersion(was.getVersion() + 1).build());
-              }
-            });
+        .forEach((name, policy) -> {
+          ConfigPolicy was = old.getPoliciesOrThrow(name);
+          if (!was.getPolicy().equals(policy.getPolicy())) {
+            written.putPolicies(name, policy.toBuilder().setVersion(was.getVersion() + 1).build());
+          }
+        });
     next.getGroupsMap()
-        .forEach(
-            (name, group) -> {
-              ConfigGroup was = old.getGroupsOrDefault(name, null);
-              ConfigGroup below = was == null ? group : writeSet(was, group);
-              if (below.getSerializedSize() > 0 || whole) {
-                written.putGroups(name, below.getSerializedSize() > 0 ? below : was);
-              }
-            });
+        .forEach((name, group) -> {
+          ConfigGroup was = old.getGroupsOrDefault(name, null);
+          ConfigGroup below = was == null ? group : writeSet(was, group);
+          if (below.getSerializedSize() > 0 || whole) {
+            written.putGroups(name, below.getSerializedSize() > 0 ? below : was);
+          }
+        });
     return written.build().getSerializedSize() == 0
         ? written.build()
         : written.setVersion(old.getVersion() + (whole ? 1 : 0)).build();

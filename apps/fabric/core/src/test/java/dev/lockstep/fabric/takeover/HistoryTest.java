@@ -80,10 +80,8 @@ class HistoryTest {
 
   @Test
   void gapsChangedDataMissingSignaturesAndOtherChannelsAreRefused() {
-    assertThatThrownBy(
-            () ->
-                stage(
-                    "raftany10", BlockFolders.open(Samples.path("blocks/raftany10"), "raftany10")))
+    assertThatThrownBy(() ->
+            stage("raftany10", BlockFolders.open(Samples.path("blocks/raftany10"), "raftany10")))
         .hasMessageContaining("block 126")
         .hasMessageContaining("follows number 17");
     assertThatThrownBy(() -> stage("raftsig10", of(recorded("raftsig10", 2))))

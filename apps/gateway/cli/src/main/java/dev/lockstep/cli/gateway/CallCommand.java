@@ -168,12 +168,11 @@ final class CallCommand implements Callable<Integer> {
     if (!json) {
       service
           .operations()
-          .forEach(
-              each ->
-                  out.println(
-                      each.name()
-                          + (each.argument().isPresent() ? " JSON" : "")
-                          + (each.isRead() ? " (read)" : "")));
+          .forEach(each ->
+              out.println(
+                  each.name()
+                      + (each.argument().isPresent() ? " JSON" : "")
+                      + (each.isRead() ? " (read)" : "")));
       return;
     }
     ObjectNode root = JsonNodeFactory.instance.objectNode().put("version", service.version());

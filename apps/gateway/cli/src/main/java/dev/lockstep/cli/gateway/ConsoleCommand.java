@@ -75,17 +75,16 @@ final class ConsoleCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), "--admin: " + e.getMessage());
     }
     Path path = folder.open().path();
-    return Serving.run(
-        serving -> {
-          try (ConsolePage page = new ConsolePage(path, port, endpoints, sites)) {
-            PrintWriter out = spec.commandLine().getOut();
-            out.println("The console is at " + page.address());
-            if (open && !page.open()) {
-              out.println("No browser could be started; open that address yourself.");
-            }
-            out.flush();
-            serving.await();
-          }
-        });
+    return Serving.run(serving -> {
+      try (ConsolePage page = new ConsolePage(path, port, endpoints, sites)) {
+        PrintWriter out = spec.commandLine().getOut();
+        out.println("The console is at " + page.address());
+        if (open && !page.open()) {
+          out.println("No browser could be started; open that address yourself.");
+        }
+        out.flush();
+        serving.await();
+      }
+    });
   }
 }

@@ -49,11 +49,10 @@ record GatewayRoutes(Path folder, int commandBytes, boolean isServiceKnown, List
               new ServedGroup(store, Optional.empty(), Map.of(), KeyValueService.class.getName())));
       // Counting all keys asks every group that owns some.
       routes.add(
-          GroupRoutes.health(
-              () ->
-                  new KeyValueStore(store)
-                      .countAsync(Optional.empty(), Optional.empty())
-                      .thenApply(count -> true)));
+          GroupRoutes.health(() ->
+              new KeyValueStore(store)
+                  .countAsync(Optional.empty(), Optional.empty())
+                  .thenApply(count -> true)));
       return new GatewayRoutes(directory, store.maxCommandBytes(), true, routes);
     }
     ServiceProxy proxy = (ServiceProxy) invoker;

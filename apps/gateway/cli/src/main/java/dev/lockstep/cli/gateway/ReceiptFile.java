@@ -25,10 +25,9 @@ final class ReceiptFile {
     Receipts receipts =
         Applications.extension(ClientFolders.open(client).cluster())
             .receipts(proxy)
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "the group has no ledger, and so no receipts; 'lockstep init --ledger' makes one that has"));
+            .orElseThrow(() ->
+                new IOException(
+                    "the group has no ledger, and so no receipts; 'lockstep init --ledger' makes one that has"));
     if (Files.exists(file)) {
       throw new IOException(file + " exists already, and a receipt is never overwritten");
     }

@@ -28,13 +28,12 @@ final class TraceOptions {
     }
     try {
       return AutoConfiguredOpenTelemetrySdk.builder()
-          .addPropertiesSupplier(
-              () ->
-                  Map.of(
-                      "otel.service.name", "lockstep-gateway",
-                      "otel.exporter.otlp.protocol", "http/protobuf",
-                      "otel.metrics.exporter", "none",
-                      "otel.logs.exporter", "none"))
+          .addPropertiesSupplier(() ->
+              Map.of(
+                  "otel.service.name", "lockstep-gateway",
+                  "otel.exporter.otlp.protocol", "http/protobuf",
+                  "otel.metrics.exporter", "none",
+                  "otel.logs.exporter", "none"))
           .addPropertiesCustomizer(given -> Map.of("otel.exporter.otlp.endpoint", url))
           .disableShutdownHook()
           .build()

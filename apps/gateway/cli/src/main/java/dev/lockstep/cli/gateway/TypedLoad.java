@@ -124,21 +124,20 @@ final class TypedLoad {
   private void check(String stored, long before) throws IOException, InterruptedException {
     String[] reached = {LoadStep.START};
     Consumer<byte[]> formCheck = sealing.formCheck();
-    file.read(
-        (line, json) -> {
-          byte[] call = TypedCalls.command(method, json);
-          try {
-            formCheck.accept(call);
-          } catch (RefusedException e) {
-            throw new BadRecordException(line, Text.printable(String.valueOf(e.getMessage())));
-          }
-          if (advance(json).command(call).length > proxy.maxOperationBytes()) {
-            throw new BadRecordException(
-                line, "this group's commands have at most " + proxy.maxOperationBytes() + " bytes");
-          }
-          reached[0] = rows == before ? position : reached[0];
-          return true;
-        });
+    file.read((line, json) -> {
+      byte[] call = TypedCalls.command(method, json);
+      try {
+        formCheck.accept(call);
+      } catch (RefusedException e) {
+        throw new BadRecordException(line, Text.printable(String.valueOf(e.getMessage())));
+      }
+      if (advance(json).command(call).length > proxy.maxOperationBytes()) {
+        throw new BadRecordException(
+            line, "this group's commands have at most " + proxy.maxOperationBytes() + " bytes");
+      }
+      reached[0] = rows == before ? position : reached[0];
+      return true;
+    });
     total = rows;
     if (total == 0) {
       throw new IOException("It has no rows");
@@ -161,24 +160,23 @@ final class TypedLoad {
     ProgressLines progress = new ProgressLines(remarks, Duration.ofSeconds(2));
     rows = 0;
     position = stored;
-    file.read(
-        (line, json) -> {
-          if (rows < before) {
-            rows++;
-            return true;
-          }
-          byte[] command = advance(json).command(sealed(line, json));
-          while (inFlight.size() >= CALLS_IN_FLIGHT
-              || bytesInFlight >= BYTES_IN_FLIGHT
-              || (!inFlight.isEmpty() && inFlight.element().result.isDone())) {
-            awaitOldest();
-          }
-          inFlight.add(
-              new Sent(line, command.length, TypedCalls.result(proxy.invokeOrderedAsync(command))));
-          bytesInFlight += command.length;
-          progress.offer(() -> done + " of " + total + " rows");
-          return true;
-        });
+    file.read((line, json) -> {
+      if (rows < before) {
+        rows++;
+        return true;
+      }
+      byte[] command = advance(json).command(sealed(line, json));
+      while (inFlight.size() >= CALLS_IN_FLIGHT
+          || bytesInFlight >= BYTES_IN_FLIGHT
+          || (!inFlight.isEmpty() && inFlight.element().result.isDone())) {
+        awaitOldest();
+      }
+      inFlight.add(
+          new Sent(line, command.length, TypedCalls.result(proxy.invokeOrderedAsync(command))));
+      bytesInFlight += command.length;
+      progress.offer(() -> done + " of " + total + " rows");
+      return true;
+    });
     awaitAll();
   }
 

@@ -205,11 +205,10 @@ public class TypedScenario implements Scenario {
       throws Exception {
     BlockingQueue<CompletableFuture<Boolean>> awaited = new LinkedBlockingQueue<>();
     FutureTask<Boolean> following =
-        new FutureTask<>(
-            () -> {
-              follower.follow(() -> awaited.remove().complete(true));
-              return true;
-            });
+        new FutureTask<>(() -> {
+          follower.follow(() -> awaited.remove().complete(true));
+          return true;
+        });
     Thread thread = new Thread(following, "follower");
     thread.setDaemon(true);
     thread.start();

@@ -172,11 +172,10 @@ class ConsoleTest extends GroupTest {
     // Each waits for a quorum, so they start together.
     List<CompletableFuture<String>> starts =
         Stream.of("@g", "@m1", "@m2", "@m3")
-            .map(
-                folder ->
-                    CompletableFuture.supplyAsync(
-                        () -> group.ok("up " + folder + " --service kv"),
-                        task -> new Thread(task).start()))
+            .map(folder ->
+                CompletableFuture.supplyAsync(
+                    () -> group.ok("up " + folder + " --service kv"),
+                    task -> new Thread(task).start()))
             .toList();
     starts.forEach(CompletableFuture::join);
     try (ServingCommand console = console("")) {

@@ -64,12 +64,11 @@ final class GatewayCost {
     AtomicLong done = new AtomicLong();
     CompletableFuture.allOf(
             IntStream.range(0, inFlight)
-                .mapToObj(
-                    id -> {
-                      CompletableFuture<Void> ended = new CompletableFuture<>();
-                      putUntil(store, ("k" + id).getBytes(UTF_8), began + ROUND_NANOS, done, ended);
-                      return ended;
-                    })
+                .mapToObj(id -> {
+                  CompletableFuture<Void> ended = new CompletableFuture<>();
+                  putUntil(store, ("k" + id).getBytes(UTF_8), began + ROUND_NANOS, done, ended);
+                  return ended;
+                })
                 .toArray(CompletableFuture[]::new))
         .join();
     return done.get() * 1e9 / (System.nanoTime() - began);
@@ -79,17 +78,16 @@ final class GatewayCost {
       KeyValueStore store, byte[] key, long end, AtomicLong done, CompletableFuture<Void> ended) {
     store
         .putAsync(key, VALUE.getBytes(UTF_8))
-        .whenComplete(
-            (version, failure) -> {
-              done.incrementAndGet();
-              if (failure != null) {
-                ended.completeExceptionally(failure);
-              } else if (System.nanoTime() - end < 0) {
-                putUntil(store, key, end, done, ended);
-              } else {
-                ended.complete(null);
-              }
-            });
+        .whenComplete((version, failure) -> {
+          done.incrementAndGet();
+          if (failure != null) {
+            ended.completeExceptionally(failure);
+          } else if (System.nanoTime() - end < 0) {
+            putUntil(store, key, end, done, ended);
+          } else {
+            ended.complete(null);
+          }
+        });
   }
 
   private static double served(RunningGateway gateway, int connections) throws IOException {

@@ -303,16 +303,15 @@ class GatewayTest extends GroupTest {
       AtomicInteger written = new AtomicInteger();
       AtomicBoolean stop = new AtomicBoolean();
       FutureTask<Void> writer =
-          new FutureTask<>(
-              () -> {
-                while (!stop.get()) {
-                  assertThat(gateway.ask("PUT", "/v1/kv/n", "" + written.get())).startsWith("200");
-                  assertThat(gateway.ask("GET", "/v1/kv/n", null))
-                      .isEqualTo("200 " + written.getAndIncrement());
-                  Thread.sleep(20);
-                }
-                return null;
-              });
+          new FutureTask<>(() -> {
+            while (!stop.get()) {
+              assertThat(gateway.ask("PUT", "/v1/kv/n", "" + written.get())).startsWith("200");
+              assertThat(gateway.ask("GET", "/v1/kv/n", null))
+                  .isEqualTo("200 " + written.getAndIncrement());
+              Thread.sleep(20);
+            }
+            return null;
+          });
       new Thread(writer).start();
       for (String change : List.of("leader @g move 2", "view @g replace 0", "roll @g")) {
         group.ok(change);

@@ -92,11 +92,9 @@ class SealedValuesTest extends GroupTest {
       assertThat(gateway.ask("POST", "/v1/service/put", entry("java-1", globex), KEY, "a"))
           .contains("key-reused");
       client
-          .callAsync(
-              all ->
-                  all.put(
-                      new Records.Entry(
-                          "java-2", Sealed.forOrganisations(secret("java-2"), "globex"))))
+          .callAsync(all ->
+              all.put(
+                  new Records.Entry("java-2", Sealed.forOrganisations(secret("java-2"), "globex"))))
           .join();
       assertThat(gateway.ask("POST", "/v1/service/put", entry("http-1", subject)))
           .isEqualTo("200 3");
@@ -199,17 +197,15 @@ class SealedValuesTest extends GroupTest {
       throw new AssertionError(e);
     }
     return Stream.of(text.getBytes(UTF_8), digest)
-        .flatMap(
-            bytes ->
-                Stream.concat(
-                    Stream.of(new String(bytes, ISO_8859_1), HexFormat.of().formatHex(bytes)),
-                    IntStream.range(0, 3)
-                        .mapToObj(
-                            from ->
-                                Base64.getEncoder()
-                                    .encodeToString(
-                                        Arrays.copyOfRange(
-                                            bytes, from, from + (bytes.length - from) / 3 * 3)))));
+        .flatMap(bytes ->
+            Stream.concat(
+                Stream.of(new String(bytes, ISO_8859_1), HexFormat.of().formatHex(bytes)),
+                IntStream.range(0, 3)
+                    .mapToObj(from ->
+                        Base64.getEncoder()
+                            .encodeToString(
+                                Arrays.copyOfRange(
+                                    bytes, from, from + (bytes.length - from) / 3 * 3)))));
   }
 
   private static String allIn(Path folder) throws IOException {

@@ -188,10 +188,9 @@ class SecretLeakTest extends GroupTest {
       SecretClient secrets = new SecretClient(proxy, patience);
       secrets.put("library", bytes(VALUE), List.of());
       secrets.putAsCoOwner("library", bytes(VALUE), List.of());
-      assertThatThrownBy(
-              () ->
-                  secrets.putIf(
-                      any -> true, "library", bytes(VALUE), List.of(), Set.of(PutOption.values())))
+      assertThatThrownBy(() ->
+              secrets.putIf(
+                  any -> true, "library", bytes(VALUE), List.of(), Set.of(PutOption.values())))
           .isInstanceOf(SecretException.class);
       secrets.reshare("library");
       assertThat(text(secrets.get("library"))).isEqualTo(VALUE);
@@ -230,12 +229,11 @@ class SecretLeakTest extends GroupTest {
       raw.add(digest(algorithm, digest(algorithm, text)));
     }
     return raw.stream()
-        .flatMap(
-            each ->
-                Stream.of(
-                    each,
-                    HexFormat.of().formatHex(bytes(each)),
-                    Base64.getEncoder().encodeToString(bytes(each))))
+        .flatMap(each ->
+            Stream.of(
+                each,
+                HexFormat.of().formatHex(bytes(each)),
+                Base64.getEncoder().encodeToString(bytes(each))))
         .toList();
   }
 

@@ -47,15 +47,14 @@ final class DescribedRoutes implements Route.Family {
   private CompletableFuture<Known> ask() {
     return description
         .get()
-        .thenApply(
-            found -> {
-              Known now = known;
-              if (!found.equals(now.from)) {
-                now = new Known(found, new TreeMap<>(found.map(routes).orElse(Map.of())));
-                known = now;
-              }
-              return now;
-            });
+        .thenApply(found -> {
+          Known now = known;
+          if (!found.equals(now.from)) {
+            now = new Known(found, new TreeMap<>(found.map(routes).orElse(Map.of())));
+            known = now;
+          }
+          return now;
+        });
   }
 
   /** While the group is down, those that it named last. */
@@ -76,9 +75,8 @@ final class DescribedRoutes implements Route.Family {
     return route != null && last.from.orElseThrow().version() >= proxy.view().serviceVersion()
         ? completedFuture(route)
         : ask()
-            .thenApply(
-                now ->
-                    Optional.ofNullable(now.routes.get(name))
-                        .orElseThrow(() -> lacking.apply(now.from, name)));
+            .thenApply(now ->
+                Optional.ofNullable(now.routes.get(name))
+                    .orElseThrow(() -> lacking.apply(now.from, name)));
   }
 }

@@ -58,46 +58,44 @@ public final class Descriptions {
       CompletableFuture<byte[]> answer =
           proxy.askOne(member.replica(), ServiceDescription.question());
       agreed.whenComplete((description, failure) -> answer.cancel(false));
-      answer.whenComplete(
-          (bytes, failure) -> {
-            if (proxy.view().id() != view.id()) {
-              return;
-            }
-            if (failure instanceof ForbiddenException forbidden) {
-              if (refusals.incrementAndGet() >= needed) {
-                agreed.completeExceptionally(forbidden);
-              }
-            } else if (failure == null
-                || (failure instanceof InvocationException e
-                    && e.outcome() == InvocationException.Outcome.REFUSED)) {
-              Optional<ServiceDescription> said =
-                  failure == null ? ServiceDescription.decode(bytes) : Optional.empty();
-              if (votes.merge(said, 1, Integer::sum) >= needed) {
-                agreed.complete(said);
-              }
-            }
-            if (open.decrementAndGet() == 0) {
-              agreed.completeExceptionally(
-                  new InvocationException(
-                      InvocationException.Outcome.NOT_EXECUTED,
-                      proxy.explainTimeout("too few replicas described their service in time")));
-            }
-          });
+      answer.whenComplete((bytes, failure) -> {
+        if (proxy.view().id() != view.id()) {
+          return;
+        }
+        if (failure instanceof ForbiddenException forbidden) {
+          if (refusals.incrementAndGet() >= needed) {
+            agreed.completeExceptionally(forbidden);
+          }
+        } else if (failure == null
+            || (failure instanceof InvocationException e
+                && e.outcome() == InvocationException.Outcome.REFUSED)) {
+          Optional<ServiceDescription> said =
+              failure == null ? ServiceDescription.decode(bytes) : Optional.empty();
+          if (votes.merge(said, 1, Integer::sum) >= needed) {
+            agreed.complete(said);
+          }
+        }
+        if (open.decrementAndGet() == 0) {
+          agreed.completeExceptionally(
+              new InvocationException(
+                  InvocationException.Outcome.NOT_EXECUTED,
+                  proxy.explainTimeout("too few replicas described their service in time")));
+        }
+      });
     }
   }
 
   /** Why there is no such method, as a sentence without a full stop. */
   public static String lacks(Optional<ServiceDescription> description, String method) {
     return description
-        .map(
-            known ->
-                "version %d of the service has no method '%s', only %s"
-                    .formatted(
-                        known.version(),
-                        method,
-                        known.operations().stream()
-                            .map(ServiceDescription.Operation::name)
-                            .collect(Collectors.joining(", "))))
+        .map(known ->
+            "version %d of the service has no method '%s', only %s"
+                .formatted(
+                    known.version(),
+                    method,
+                    known.operations().stream()
+                        .map(ServiceDescription.Operation::name)
+                        .collect(Collectors.joining(", "))))
         .orElse("the group runs no typed service");
   }
 }

@@ -94,14 +94,12 @@ final class EventRoutes {
                 TypedRoutes.title(log.name(), "Page"),
                 TypedRoutes.title(log.name(), "Entry"),
                 log.event()))
-        .async(
-            request -> {
-              long limit =
-                  request.queryNumber("limit", 1, EventReader.MAX_PAGE).orElse(DEFAULT_LIMIT);
-              return reader(log, request)
-                  .page(after(request), (int) limit)
-                  .thenApply(EventRoutes::page);
-            });
+        .async(request -> {
+          long limit = request.queryNumber("limit", 1, EventReader.MAX_PAGE).orElse(DEFAULT_LIMIT);
+          return reader(log, request)
+              .page(after(request), (int) limit)
+              .thenApply(EventRoutes::page);
+        });
   }
 
   private EventReader<?> reader(ServiceDescription.Log log, Request request) {
@@ -131,17 +129,16 @@ final class EventRoutes {
   /** The first event is read before the response begins, so that a refusal has its status. */
   private Route stream(ServiceDescription.Log log) {
     return stream(log.name())
-        .async(
-            request -> {
-              long given = after(request);
-              long after =
-                  request
-                      .header(LAST_ID)
-                      .filter(id -> !id.isEmpty())
-                      .map(EventRoutes::position)
-                      .orElse(given);
-              return feed(reader(log, request), after);
-            });
+        .async(request -> {
+          long given = after(request);
+          long after =
+              request
+                  .header(LAST_ID)
+                  .filter(id -> !id.isEmpty())
+                  .map(EventRoutes::position)
+                  .orElse(given);
+          return feed(reader(log, request), after);
+        });
   }
 
   private static <E> CompletableFuture<Response> feed(EventReader<E> reader, long after) {
@@ -176,20 +173,18 @@ final class EventRoutes {
     @Override
     public CompletableFuture<List<Item>> next() {
       return (unsent.isEmpty() ? reader.poll(position) : completedFuture(unsent))
-          .thenApply(
-              events -> {
-                unsent = List.of();
-                position = events.isEmpty() ? position : events.get(events.size() - 1).position();
-                return events.stream()
-                    .map(
-                        each ->
-                            new Item(
-                                each.position(),
-                                each.value() instanceof String json
-                                    ? json
-                                    : "{" + fields(each.value()) + "}"))
-                    .toList();
-              });
+          .thenApply(events -> {
+            unsent = List.of();
+            position = events.isEmpty() ? position : events.get(events.size() - 1).position();
+            return events.stream()
+                .map(each ->
+                    new Item(
+                        each.position(),
+                        each.value() instanceof String json
+                            ? json
+                            : "{" + fields(each.value()) + "}"))
+                .toList();
+          });
     }
   }
 }

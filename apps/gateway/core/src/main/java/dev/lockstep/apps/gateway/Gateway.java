@@ -50,18 +50,15 @@ public final class Gateway implements AutoCloseable {
         Route.get("/metrics", "getMetrics", "The gateway's metrics, for Prometheus.")
             .returnsText("text/plain")
             .probe()
-            .blocking(
-                request ->
-                    Response.of(
-                        "text/plain; version=0.0.4; charset=utf-8",
-                        meters.scrape().getBytes(UTF_8)));
+            .blocking(request ->
+                Response.of(
+                    "text/plain; version=0.0.4; charset=utf-8", meters.scrape().getBytes(UTF_8)));
     Map<String, List<Route>> all = new LinkedHashMap<>(routesByToken);
-    all.replaceAll(
-        (token, routes) ->
-            OpenApi.described(
-                "Lockstep gateway",
-                version,
-                Stream.concat(routes.stream(), Stream.of(metrics)).toList()));
+    all.replaceAll((token, routes) ->
+        OpenApi.described(
+            "Lockstep gateway",
+            version,
+            Stream.concat(routes.stream(), Stream.of(metrics)).toList()));
     server =
         WebServer.start(
             access,

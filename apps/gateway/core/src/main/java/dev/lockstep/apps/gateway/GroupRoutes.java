@@ -72,20 +72,18 @@ public final class GroupRoutes {
             "/health", "getHealth", "Status 200 while a quorum answers, and 503 otherwise.")
         .open()
         .returns(Health.class)
-        .async(
-            request ->
-                shared
-                    .get()
-                    .handle(
-                        (healthy, failure) -> {
-                          if (failure != null || !healthy) {
-                            throw Problem.notExecuted(
-                                503,
-                                "unavailable",
-                                "Too few replicas answer, vote and execute. See /v1/group or 'lockstep status'.");
-                          }
-                          return Response.json(new Health(true));
-                        }));
+        .async(request ->
+            shared
+                .get()
+                .handle((healthy, failure) -> {
+                  if (failure != null || !healthy) {
+                    throw Problem.notExecuted(
+                        503,
+                        "unavailable",
+                        "Too few replicas answer, vote and execute. See /v1/group or 'lockstep status'.");
+                  }
+                  return Response.json(new Health(true));
+                }));
   }
 
   private Group ask() {
@@ -102,17 +100,16 @@ public final class GroupRoutes {
               view, answering.stream().filter(id -> !unfit.join().containsKey(id)).toList());
       List<Member> members =
           view.everybody()
-              .map(
-                  each -> {
-                    ClusterConfig.Member contact = Contact.of(each, cluster);
-                    return new Member(
-                        each.replica(),
-                        contact.host() + ":" + contact.clientPort(),
-                        view.contains(each.replica()) ? "member" : "learner",
-                        each.weight(),
-                        answering.contains(each.replica()),
-                        unfit.join().getOrDefault(each.replica(), List.of()));
-                  })
+              .map(each -> {
+                ClusterConfig.Member contact = Contact.of(each, cluster);
+                return new Member(
+                    each.replica(),
+                    contact.host() + ":" + contact.clientPort(),
+                    view.contains(each.replica()) ? "member" : "learner",
+                    each.weight(),
+                    answering.contains(each.replica()),
+                    unfit.join().getOrDefault(each.replica(), List.of()));
+              })
               .toList();
       return new Group(
           cluster.name(), view.id(), view.faults(), healthy ? leader() : null, healthy, members);

@@ -94,28 +94,26 @@ public final class ReceiptRoutes {
             SCHEMA.formatted(
                 TypedRoutes.title(name, "Receipt"),
                 method.result().map(schema -> ", \"result\": " + schema).orElse("")))
-        .keyedBy(
-            (request, key) ->
-                TypedCalls.withReceipt(
-                    sealing.normalForm(argument.command(request.body()), key, proxy)))
-        .blocking(
-            request -> {
-              byte[] command = sealing.seal(argument.command(request.body()), proxy);
-              List<byte[]> reply = new ArrayList<>(1);
-              String receipt;
-              try {
-                receipt =
-                    ledger.receiptOf(
-                        request.calls(proxy), calls -> reply.add(calls.invokeOrdered(command)));
-              } catch (CommandThrewException e) {
-                throw TypedCalls.threw();
-              }
-              try {
-                return response(receipt, sealing.open(TypedCalls.result(reply.get(0)), proxy));
-              } catch (RefusedException refused) {
-                throw Problem.of(refused).with(Map.of(RECEIPT, receipt));
-              }
-            });
+        .keyedBy((request, key) ->
+            TypedCalls.withReceipt(
+                sealing.normalForm(argument.command(request.body()), key, proxy)))
+        .blocking(request -> {
+          byte[] command = sealing.seal(argument.command(request.body()), proxy);
+          List<byte[]> reply = new ArrayList<>(1);
+          String receipt;
+          try {
+            receipt =
+                ledger.receiptOf(
+                    request.calls(proxy), calls -> reply.add(calls.invokeOrdered(command)));
+          } catch (CommandThrewException e) {
+            throw TypedCalls.threw();
+          }
+          try {
+            return response(receipt, sealing.open(TypedCalls.result(reply.get(0)), proxy));
+          } catch (RefusedException refused) {
+            throw Problem.of(refused).with(Map.of(RECEIPT, receipt));
+          }
+        });
   }
 
   private Response event(Request request) {

@@ -46,19 +46,14 @@ public final class ServiceRoutes {
             .accepts(byte[].class)
             .returns(byte[].class)
             .keyedBy(Request::body)
-            .async(
-                request ->
-                    request.calls(invoker).invokeOrderedAsync(request.body()).thenApply(response)),
+            .async(request ->
+                request.calls(invoker).invokeOrderedAsync(request.body()).thenApply(response)),
         Route.post("/v1/queries", "query", "Have the service answer a linearizable read.")
             .readOnly()
             .accepts(byte[].class)
             .returns(byte[].class)
-            .async(
-                request ->
-                    request
-                        .calls(invoker)
-                        .invokeUnorderedAsync(request.body())
-                        .thenApply(response)));
+            .async(request ->
+                request.calls(invoker).invokeUnorderedAsync(request.body()).thenApply(response)));
   }
 
   /** Pushes as events. It replaces the proxy's push listener. */

@@ -73,23 +73,21 @@ public final class TypedRoutes {
     SealedCalls sealing = SealedCalls.of(method);
     return (method.isRead() ? route.readOnly() : route)
         .keyedBy((request, key) -> sealing.normalForm(argument.command(request.body()), key, proxy))
-        .async(
-            request -> {
-              byte[] plain = argument.command(request.body());
-              Invoker calls = request.calls(proxy);
-              Supplier<CompletableFuture<byte[]>> send =
-                  () -> {
-                    byte[] command = sealing.seal(plain, proxy);
-                    return method.isRead()
-                        ? calls.invokeUnorderedAsync(command)
-                        : calls.invokeOrderedAsync(command);
-                  };
-              // Another thread continues this one's trace.
-              CompletableFuture<byte[]> reply =
-                  sealing.sealing(Context.current().wrapSupplier(send));
-              return sealing.opening(
-                  TypedCalls.result(reply), json -> response(sealing.open(json, proxy)));
-            });
+        .async(request -> {
+          byte[] plain = argument.command(request.body());
+          Invoker calls = request.calls(proxy);
+          Supplier<CompletableFuture<byte[]>> send =
+              () -> {
+                byte[] command = sealing.seal(plain, proxy);
+                return method.isRead()
+                    ? calls.invokeUnorderedAsync(command)
+                    : calls.invokeOrderedAsync(command);
+              };
+          // Another thread continues this one's trace.
+          CompletableFuture<byte[]> reply = sealing.sealing(Context.current().wrapSupplier(send));
+          return sealing.opening(
+              TypedCalls.result(reply), json -> response(sealing.open(json, proxy)));
+        });
   }
 
   /** If a whole result has the format of bytes, Python's client returns the JSON text for it. */

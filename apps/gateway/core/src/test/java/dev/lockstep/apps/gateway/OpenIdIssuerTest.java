@@ -111,20 +111,18 @@ class OpenIdIssuerTest {
         List.of(
             Route.post("/order", "order", "")
                 .accepts(byte[].class)
-                .blocking(
-                    call ->
-                        Response.text(
-                            call.user().map(User::subject).orElse("gateway")
-                                + " "
-                                + orders.incrementAndGet()
-                                + new String(call.body(), UTF_8))),
+                .blocking(call ->
+                    Response.text(
+                        call.user().map(User::subject).orElse("gateway")
+                            + " "
+                            + orders.incrementAndGet()
+                            + new String(call.body(), UTF_8))),
             Route.post("/me", "me", "")
                 .accepts(byte[].class)
-                .blocking(
-                    call ->
-                        Response.text(
-                            new String(
-                                call.calls(new WhoCalls("")).invokeUnordered(new byte[0]), UTF_8))),
+                .blocking(call ->
+                    Response.text(
+                        new String(
+                            call.calls(new WhoCalls("")).invokeUnordered(new byte[0]), UTF_8))),
             Route.get("/events", "events", "")
                 .returnsText("text/event-stream")
                 .async(

@@ -75,15 +75,14 @@ final class BulkLoad {
             for (Supplier<CompletableFuture<?>> call : target.calls(record)) {
               room.acquire();
               call.get()
-                  .whenComplete(
-                      (reply, problem) -> {
-                        if (problem == null) {
-                          loaded.incrementAndGet();
-                        } else {
-                          failure.accumulateAndGet(new Failure(line, problem), Failure::first);
-                        }
-                        room.release();
-                      });
+                  .whenComplete((reply, problem) -> {
+                    if (problem == null) {
+                      loaded.incrementAndGet();
+                    } else {
+                      failure.accumulateAndGet(new Failure(line, problem), Failure::first);
+                    }
+                    room.release();
+                  });
             }
             records.incrementAndGet();
             if (progress != null) {

@@ -59,15 +59,14 @@ final class KvCommand extends ServiceCommand {
   @Command(name = "get", description = "Print the value of a key.", mixinStandardHelpOptions = true)
   int get(@Parameters(paramLabel = "KEY", description = "The key.") String key)
       throws IOException, InterruptedException {
-    return calling(
-        invoker -> {
-          Entry entry =
-              new KeyValueStore(invoker)
-                  .get(Text.bytes(key))
-                  .orElseThrow(() -> new CommandFailure("There is no key '" + key + "'"));
-          print(Text.of(entry.value()), fieldsOf(entry));
-          return 0;
-        });
+    return calling(invoker -> {
+      Entry entry =
+          new KeyValueStore(invoker)
+              .get(Text.bytes(key))
+              .orElseThrow(() -> new CommandFailure("There is no key '" + key + "'"));
+      print(Text.of(entry.value()), fieldsOf(entry));
+      return 0;
+    });
   }
 
   @Command(name = "put", description = "Set the value of a key.", mixinStandardHelpOptions = true)
@@ -75,12 +74,11 @@ final class KvCommand extends ServiceCommand {
       @Parameters(paramLabel = "KEY", description = "The key.") String key,
       @Parameters(paramLabel = "VALUE", description = "Its new value.") String value)
       throws IOException, InterruptedException {
-    return calling(
-        invoker -> {
-          long version = new KeyValueStore(invoker).put(Text.bytes(key), Text.bytes(value));
-          print("Version " + version, Json.fields("key", key, "version", version));
-          return 0;
-        });
+    return calling(invoker -> {
+      long version = new KeyValueStore(invoker).put(Text.bytes(key), Text.bytes(value));
+      print("Version " + version, Json.fields("key", key, "version", version));
+      return 0;
+    });
   }
 
   @Command(name = "delete", description = "Remove a key.", mixinStandardHelpOptions = true)
@@ -89,22 +87,21 @@ final class KvCommand extends ServiceCommand {
       @Mixin ExpectationOptions options)
       throws IOException, InterruptedException {
     Optional<Expectation> expected = options.expectation(false);
-    return calling(
-        invoker -> {
-          KeyValueStore store = new KeyValueStore(invoker);
-          boolean deleted =
-              expected.isPresent()
-                  ? store.compareAndDelete(Text.bytes(key), expected.get()).done()
-                  : store.delete(Text.bytes(key));
-          if (!deleted) {
-            throw new CommandFailure(
-                expected.isPresent()
-                    ? "Key '" + key + "' is not as expected; it was left as it is"
-                    : "There is no key '" + key + "'");
-          }
-          print("Deleted", Json.fields("key", key, "deleted", true));
-          return 0;
-        });
+    return calling(invoker -> {
+      KeyValueStore store = new KeyValueStore(invoker);
+      boolean deleted =
+          expected.isPresent()
+              ? store.compareAndDelete(Text.bytes(key), expected.get()).done()
+              : store.delete(Text.bytes(key));
+      if (!deleted) {
+        throw new CommandFailure(
+            expected.isPresent()
+                ? "Key '" + key + "' is not as expected; it was left as it is"
+                : "There is no key '" + key + "'");
+      }
+      print("Deleted", Json.fields("key", key, "deleted", true));
+      return 0;
+    });
   }
 
   @Command(
@@ -121,24 +118,20 @@ final class KvCommand extends ServiceCommand {
         options
             .expectation(ifAbsent)
             .orElseThrow(() -> bad("Give a condition: --if-absent, --if-value or --if-version"));
-    return calling(
-        invoker -> {
-          Outcome outcome =
-              new KeyValueStore(invoker)
-                  .compareAndSet(Text.bytes(key), expected, Text.bytes(value));
-          if (!outcome.done()) {
-            throw new CommandFailure(
-                "Key '"
-                    + key
-                    + "' is not as expected; it "
-                    + (outcome.version() == 0 ? "has no value" : "has version " + outcome.version())
-                    + " and was left as it is");
-          }
-          print(
-              "Version " + outcome.version(),
-              Json.fields("key", key, "version", outcome.version()));
-          return 0;
-        });
+    return calling(invoker -> {
+      Outcome outcome =
+          new KeyValueStore(invoker).compareAndSet(Text.bytes(key), expected, Text.bytes(value));
+      if (!outcome.done()) {
+        throw new CommandFailure(
+            "Key '"
+                + key
+                + "' is not as expected; it "
+                + (outcome.version() == 0 ? "has no value" : "has version " + outcome.version())
+                + " and was left as it is");
+      }
+      print("Version " + outcome.version(), Json.fields("key", key, "version", outcome.version()));
+      return 0;
+    });
   }
 
   @Command(
@@ -157,20 +150,19 @@ final class KvCommand extends ServiceCommand {
     if (limit < 1) {
       throw bad("--limit is " + limit + " but must be at least 1");
     }
-    return calling(
-        invoker -> {
-          KeyValueStore store = new KeyValueStore(invoker);
-          Optional<byte[]> end = keys.to();
-          Optional<byte[]> next = keys.from();
-          List<Entry> entries = new ArrayList<>();
-          do {
-            Page page = store.range(next, end, limit - entries.size());
-            entries.addAll(page.entries());
-            next = page.next();
-          } while (next.isPresent() && entries.size() < limit);
-          printRange(entries, next.isPresent());
-          return 0;
-        });
+    return calling(invoker -> {
+      KeyValueStore store = new KeyValueStore(invoker);
+      Optional<byte[]> end = keys.to();
+      Optional<byte[]> next = keys.from();
+      List<Entry> entries = new ArrayList<>();
+      do {
+        Page page = store.range(next, end, limit - entries.size());
+        entries.addAll(page.entries());
+        next = page.next();
+      } while (next.isPresent() && entries.size() < limit);
+      printRange(entries, next.isPresent());
+      return 0;
+    });
   }
 
   private void printRange(List<Entry> entries, boolean more) {
@@ -180,13 +172,12 @@ final class KvCommand extends ServiceCommand {
           Json.fields("entries", entries.stream().map(KvCommand::fieldsOf).toList(), "more", more));
       return;
     }
-    entries.forEach(
-        entry ->
-            out()
-                .println(
-                    Text.printable(Text.of(entry.key()))
-                        + "\t"
-                        + Text.printable(Text.of(entry.value()))));
+    entries.forEach(entry ->
+        out()
+            .println(
+                Text.printable(Text.of(entry.key()))
+                    + "\t"
+                    + Text.printable(Text.of(entry.value()))));
     if (more) {
       err().println("There are more: give a larger --limit, or start after the last key.");
       err().flush();
@@ -195,12 +186,11 @@ final class KvCommand extends ServiceCommand {
 
   @Command(name = "count", description = "Count keys.", mixinStandardHelpOptions = true)
   int count(@Mixin RangeArguments keys) throws IOException, InterruptedException {
-    return calling(
-        invoker -> {
-          long count = new KeyValueStore(invoker).count(keys.from(), keys.to());
-          print(Long.toString(count), Json.fields("count", count));
-          return 0;
-        });
+    return calling(invoker -> {
+      long count = new KeyValueStore(invoker).count(keys.from(), keys.to());
+      print(Long.toString(count), Json.fields("count", count));
+      return 0;
+    });
   }
 
   @Command(
@@ -218,15 +208,14 @@ final class KvCommand extends ServiceCommand {
       @Mixin LoadOptions options)
       throws IOException, InterruptedException {
     try (RecordFile input = new RecordFile(file, options)) {
-      return calling(
-          invoker -> {
-            KeyValueStore store = new KeyValueStore(invoker);
-            return load(
-                input,
-                input.check(
-                    FormatGuess.forKv(input, options), new KvRecords(), maxCommandBytes(invoker)),
-                pair -> List.of(() -> store.putAsync(pair.key(), pair.value())));
-          });
+      return calling(invoker -> {
+        KeyValueStore store = new KeyValueStore(invoker);
+        return load(
+            input,
+            input.check(
+                FormatGuess.forKv(input, options), new KvRecords(), maxCommandBytes(invoker)),
+            pair -> List.of(() -> store.putAsync(pair.key(), pair.value())));
+      });
     }
   }
 

@@ -118,17 +118,14 @@ final class KvRecords implements RecordType<KvRecords.Pair> {
     int key = pair.key().length;
     int value = pair.value().length;
     return RecordType.exceeds("the key", key, KeyValueService.KEY_BYTES_MAX, "the store")
-        .or(
-            () ->
-                RecordType.exceeds(
-                    "the value with its key",
-                    key + value,
-                    maxCommandBytes - PUT_OVERHEAD_BYTES,
-                    "limits.request-bytes"))
-        .or(
-            () ->
-                RecordType.exceeds(
-                    "the value", value, KeyValueService.VALUE_BYTES_MAX, "the store"));
+        .or(() ->
+            RecordType.exceeds(
+                "the value with its key",
+                key + value,
+                maxCommandBytes - PUT_OVERHEAD_BYTES,
+                "limits.request-bytes"))
+        .or(() ->
+            RecordType.exceeds("the value", value, KeyValueService.VALUE_BYTES_MAX, "the store"));
   }
 
   @Override

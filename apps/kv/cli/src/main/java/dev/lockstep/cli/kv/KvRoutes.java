@@ -109,27 +109,25 @@ final class KvRoutes {
     return request ->
         handler
             .apply(request)
-            .exceptionally(
-                failure -> {
-                  throw failure.getCause() instanceof ServiceException refused
-                      ? ServiceProblems.of(refused)
-                      : new CompletionException(
-                          Objects.requireNonNullElse(failure.getCause(), failure));
-                });
+            .exceptionally(failure -> {
+              throw failure.getCause() instanceof ServiceException refused
+                  ? ServiceProblems.of(refused)
+                  : new CompletionException(
+                      Objects.requireNonNullElse(failure.getCause(), failure));
+            });
   }
 
   private CompletableFuture<Response> get(Request request) {
     byte[] key = key(request);
     return store
         .getAsync(key)
-        .thenCompose(
-            found -> {
-              KeyValueStore.Entry entry =
-                  found.orElseThrow(
-                      () -> Problem.notExecuted(404, "no-such-key", "The key has no value."));
-              return requireNotDiscarded(request, key, entry.version())
-                  .thenApply(kept -> EntityTags.read(request, entry.version(), entry.value()));
-            });
+        .thenCompose(found -> {
+          KeyValueStore.Entry entry =
+              found.orElseThrow(
+                  () -> Problem.notExecuted(404, "no-such-key", "The key has no value."));
+          return requireNotDiscarded(request, key, entry.version())
+              .thenApply(kept -> EntityTags.read(request, entry.version(), entry.value()));
+        });
   }
 
   /** If-Match that refuses this version may come from a discarded history. The service knows. */
@@ -173,10 +171,9 @@ final class KvRoutes {
     byte[] key = key(request);
     return request
         .header(IF_MATCH)
-        .map(
-            match ->
-                conditionally(request, key, expected -> store.compareAndDeleteAsync(key, expected))
-                    .thenApply(version -> true))
+        .map(match ->
+            conditionally(request, key, expected -> store.compareAndDeleteAsync(key, expected))
+                .thenApply(version -> true))
         .orElseGet(() -> store.deleteAsync(key))
         .thenApply(deleted -> Response.json(new Deleted(deleted)));
   }
@@ -219,11 +216,10 @@ final class KvRoutes {
       throw Problem.notExecuted(429, "busy", "Other calls keep changing the key.");
     }
     return swap.apply(version == 0 ? Expectation.absent() : Expectation.version(version))
-        .thenCompose(
-            outcome ->
-                outcome.done()
-                    ? completedFuture(outcome.version())
-                    : ifAllowed(allowed, outcome.version(), swap, refuse, tries - 1));
+        .thenCompose(outcome ->
+            outcome.done()
+                ? completedFuture(outcome.version())
+                : ifAllowed(allowed, outcome.version(), swap, refuse, tries - 1));
   }
 
   private static long version(KeyValueStore.Outcome outcome) {
@@ -260,16 +256,15 @@ final class KvRoutes {
         request.queryNumber("limit", 1, MAX_LIMIT).map(Long::intValue).orElse(DEFAULT_LIMIT);
     return store
         .rangeAsync(cursor.isPresent() ? cursor : from, to, limit)
-        .thenApply(
-            page ->
-                Response.json(
-                    new Page(
-                        page.entries().stream()
-                            .map(each -> new KeyValue(each.key(), each.value(), each.version()))
-                            .toList(),
-                        page.next()
-                            .map(Base64.getUrlEncoder().withoutPadding()::encodeToString)
-                            .orElse(null))));
+        .thenApply(page ->
+            Response.json(
+                new Page(
+                    page.entries().stream()
+                        .map(each -> new KeyValue(each.key(), each.value(), each.version()))
+                        .toList(),
+                    page.next()
+                        .map(Base64.getUrlEncoder().withoutPadding()::encodeToString)
+                        .orElse(null))));
   }
 
   /** The least key above all that have this prefix. */

@@ -69,14 +69,13 @@ final class MapCommand extends ServiceCommand {
           List<String> entries)
       throws IOException, InterruptedException {
     List<String> list = entries == null ? List.of() : entries;
-    return calling(
-        invoker -> {
-          boolean replaced = new BftMapList(invoker).set(table, list);
-          print(
-              replaced ? "Replaced" : "Made",
-              Json.fields("table", table, "size", list.size(), "replaced", replaced));
-          return 0;
-        });
+    return calling(invoker -> {
+      boolean replaced = new BftMapList(invoker).set(table, list);
+      print(
+          replaced ? "Replaced" : "Made",
+          Json.fields("table", table, "size", list.size(), "replaced", replaced));
+      return 0;
+    });
   }
 
   @Command(
@@ -87,12 +86,11 @@ final class MapCommand extends ServiceCommand {
       @Parameters(paramLabel = "TABLE", description = "The table's name.") String table,
       @Parameters(paramLabel = "ENTRY", description = "The entry.") String entry)
       throws IOException, InterruptedException {
-    return calling(
-        invoker -> {
-          long index = new BftMapList(invoker).putEntry(table, entry);
-          print("Entry " + index, Json.fields("table", table, "index", index));
-          return 0;
-        });
+    return calling(invoker -> {
+      long index = new BftMapList(invoker).putEntry(table, entry);
+      print("Entry " + index, Json.fields("table", table, "index", index));
+      return 0;
+    });
   }
 
   @Command(
@@ -110,15 +108,12 @@ final class MapCommand extends ServiceCommand {
     if (index == null) {
       return entries(table, 0, null);
     }
-    return calling(
-        invoker -> {
-          String entry =
-              new BftMapList(invoker)
-                  .getEntry(table, index)
-                  .orElseThrow(() -> noEntry(table, index));
-          print(entry, Json.fields("table", table, "index", index, "entry", entry));
-          return 0;
-        });
+    return calling(invoker -> {
+      String entry =
+          new BftMapList(invoker).getEntry(table, index).orElseThrow(() -> noEntry(table, index));
+      print(entry, Json.fields("table", table, "index", index, "entry", entry));
+      return 0;
+    });
   }
 
   @Command(
@@ -130,15 +125,14 @@ final class MapCommand extends ServiceCommand {
       @Parameters(paramLabel = "INDEX", description = "The entry's index, from 0.") long index,
       @Parameters(paramLabel = "ENTRY", description = "The new entry.") String entry)
       throws IOException, InterruptedException {
-    return calling(
-        invoker -> {
-          String before =
-              new BftMapList(invoker)
-                  .setEntry(table, index, entry)
-                  .orElseThrow(() -> noEntry(table, index));
-          print("Replaced", Json.fields("table", table, "index", index, "before", before));
-          return 0;
-        });
+    return calling(invoker -> {
+      String before =
+          new BftMapList(invoker)
+              .setEntry(table, index, entry)
+              .orElseThrow(() -> noEntry(table, index));
+      print("Replaced", Json.fields("table", table, "index", index, "before", before));
+      return 0;
+    });
   }
 
   @Command(
@@ -165,34 +159,32 @@ final class MapCommand extends ServiceCommand {
     if (limit != null && limit < 1) {
       throw bad("--limit is " + limit + " but must be at least 1");
     }
-    return calling(
-        invoker -> {
-          BftMapList map = new BftMapList(invoker);
-          List<String> collected = new ArrayList<>();
-          long printed = 0;
-          long total;
-          int got;
-          do {
-            int most =
-                (int) Math.min(ENTRIES_PER_READ, limit == null ? Long.MAX_VALUE : limit - printed);
-            BftMapList.Part part =
-                map.entries(table, from + printed, most).orElseThrow(() -> noTable(table));
-            got = part.entries().size();
-            printed += got;
-            total = part.total();
-            if (isJson()) {
-              collected.addAll(part.entries());
-            } else {
-              part.entries().forEach(entry -> out().println(Text.printable(entry)));
-            }
-          } while (got > 0 && from + printed < total && (limit == null || printed < limit));
-          if (isJson()) {
-            Json.print(
-                out(),
-                Json.fields("table", table, "size", total, "from", from, "entries", collected));
-          }
-          return 0;
-        });
+    return calling(invoker -> {
+      BftMapList map = new BftMapList(invoker);
+      List<String> collected = new ArrayList<>();
+      long printed = 0;
+      long total;
+      int got;
+      do {
+        int most =
+            (int) Math.min(ENTRIES_PER_READ, limit == null ? Long.MAX_VALUE : limit - printed);
+        BftMapList.Part part =
+            map.entries(table, from + printed, most).orElseThrow(() -> noTable(table));
+        got = part.entries().size();
+        printed += got;
+        total = part.total();
+        if (isJson()) {
+          collected.addAll(part.entries());
+        } else {
+          part.entries().forEach(entry -> out().println(Text.printable(entry)));
+        }
+      } while (got > 0 && from + printed < total && (limit == null || printed < limit));
+      if (isJson()) {
+        Json.print(
+            out(), Json.fields("table", table, "size", total, "from", from, "entries", collected));
+      }
+      return 0;
+    });
   }
 
   @Command(
@@ -200,16 +192,15 @@ final class MapCommand extends ServiceCommand {
       description = "Print the names of all tables, one per line.",
       mixinStandardHelpOptions = true)
   int tables() throws IOException, InterruptedException {
-    return calling(
-        invoker -> {
-          BftMapList map = new BftMapList(invoker);
-          if (isJson()) {
-            Json.print(out(), Json.fields("tables", new ArrayList<>(map.keySet())));
-          } else {
-            map.keySet().forEach(table -> out().println(Text.printable(table)));
-          }
-          return 0;
-        });
+    return calling(invoker -> {
+      BftMapList map = new BftMapList(invoker);
+      if (isJson()) {
+        Json.print(out(), Json.fields("tables", new ArrayList<>(map.keySet())));
+      } else {
+        map.keySet().forEach(table -> out().println(Text.printable(table)));
+      }
+      return 0;
+    });
   }
 
   @Command(
@@ -220,18 +211,14 @@ final class MapCommand extends ServiceCommand {
       @Parameters(paramLabel = "TABLE", arity = "0..1", description = "The table's name.")
           String table)
       throws IOException, InterruptedException {
-    return calling(
-        invoker -> {
-          BftMapList map = new BftMapList(invoker);
-          long size =
-              table == null ? map.size() : map.sizeOf(table).orElseThrow(() -> noTable(table));
-          print(
-              Long.toString(size),
-              table == null
-                  ? Json.fields("size", size)
-                  : Json.fields("table", table, "size", size));
-          return 0;
-        });
+    return calling(invoker -> {
+      BftMapList map = new BftMapList(invoker);
+      long size = table == null ? map.size() : map.sizeOf(table).orElseThrow(() -> noTable(table));
+      print(
+          Long.toString(size),
+          table == null ? Json.fields("size", size) : Json.fields("table", table, "size", size));
+      return 0;
+    });
   }
 
   @Command(
@@ -246,19 +233,18 @@ final class MapCommand extends ServiceCommand {
               description = "The entry, from 0; those after it move up.")
           Long index)
       throws IOException, InterruptedException {
-    return calling(
-        invoker -> {
-          BftMapList map = new BftMapList(invoker);
-          if (index != null) {
-            String removed = map.removeEntry(table, index).orElseThrow(() -> noEntry(table, index));
-            print("Removed", Json.fields("table", table, "index", index, "entry", removed));
-          } else if (map.delete(table)) {
-            print("Removed", Json.fields("table", table));
-          } else {
-            throw noTable(table);
-          }
-          return 0;
-        });
+    return calling(invoker -> {
+      BftMapList map = new BftMapList(invoker);
+      if (index != null) {
+        String removed = map.removeEntry(table, index).orElseThrow(() -> noEntry(table, index));
+        print("Removed", Json.fields("table", table, "index", index, "entry", removed));
+      } else if (map.delete(table)) {
+        print("Removed", Json.fields("table", table));
+      } else {
+        throw noTable(table);
+      }
+      return 0;
+    });
   }
 
   @Command(
@@ -288,14 +274,13 @@ final class MapCommand extends ServiceCommand {
       MapRecords type =
           new MapRecords(
               table != null ? table : file.getFileName().toString().replaceFirst("\\.[^.]*$", ""));
-      return calling(
-          invoker -> {
-            BftMapList map = new BftMapList(invoker);
-            return load(
-                input,
-                input.check(format, type, maxCommandBytes(invoker)),
-                append -> MapRecords.calls(map, append));
-          });
+      return calling(invoker -> {
+        BftMapList map = new BftMapList(invoker);
+        return load(
+            input,
+            input.check(format, type, maxCommandBytes(invoker)),
+            append -> MapRecords.calls(map, append));
+      });
     }
   }
 

@@ -97,13 +97,12 @@ final class MapRecords implements RecordType<MapRecords.Append> {
     int name = Text.bytes(append.table()).length;
     int entry = append.entries().stream().mapToInt(each -> Text.bytes(each).length).max().orElse(0);
     return RecordType.exceeds("the table name", name, MapListService.NAME_BYTES_MAX, "the map")
-        .or(
-            () ->
-                RecordType.exceeds(
-                    "an entry with its table name",
-                    name + entry,
-                    maxCommandBytes - APPEND_OVERHEAD_BYTES,
-                    "limits.request-bytes"))
+        .or(() ->
+            RecordType.exceeds(
+                "an entry with its table name",
+                name + entry,
+                maxCommandBytes - APPEND_OVERHEAD_BYTES,
+                "limits.request-bytes"))
         .or(() -> RecordType.exceeds("an entry", entry, MapListService.ENTRY_BYTES_MAX, "the map"));
   }
 

@@ -207,10 +207,9 @@ final class RecordFile implements AutoCloseable {
       if (firstRefusal == null) {
         firstRefusal =
             type.tooLarge(record, maxCommandBytes)
-                .or(
-                    () ->
-                        key.filter(bytes -> bytes.length == 0 && !takesEmptyKey)
-                            .map(empty -> "the key is empty (if that is meant, use JSON Lines)"))
+                .or(() ->
+                    key.filter(bytes -> bytes.length == 0 && !takesEmptyKey)
+                        .map(empty -> "the key is empty (if that is meant, use JSON Lines)"))
                 .map(reason -> "line " + line + ": " + reason)
                 .orElse(null);
       }

@@ -197,30 +197,29 @@ abstract class ServiceCommand implements Callable<Integer> {
 
   final int export(ExportOptions options, RecordType<?> type, Exporter exporter)
       throws IOException, InterruptedException {
-    return calling(
-        invoker -> {
-          long records;
-          try (ExportFile file = new ExportFile(options, type, progressOrNull())) {
-            StateReading first = new StateReading(file);
-            exporter.export(invoker, first);
-            if (!options.allowsChanges() && !first.isOneCall()) {
-              StateReading second = new StateReading(null);
-              exporter.export(invoker, second);
-              first.requireSameAs(second);
-            }
-            records = file.commit();
-            if (file.isEscaped()) {
-              err()
-                  .println(
-                      "Some cells look like formulas, so they and the header begin with an apostrophe. 'load' removes it, and --raw omits it.");
-              err().flush();
-            }
-          }
-          print(
-              "Exported " + records + (records == 1 ? " entry" : " entries") + ".",
-              Json.fields("exported", records, "file", options.file().toString()));
-          return 0;
-        });
+    return calling(invoker -> {
+      long records;
+      try (ExportFile file = new ExportFile(options, type, progressOrNull())) {
+        StateReading first = new StateReading(file);
+        exporter.export(invoker, first);
+        if (!options.allowsChanges() && !first.isOneCall()) {
+          StateReading second = new StateReading(null);
+          exporter.export(invoker, second);
+          first.requireSameAs(second);
+        }
+        records = file.commit();
+        if (file.isEscaped()) {
+          err()
+              .println(
+                  "Some cells look like formulas, so they and the header begin with an apostrophe. 'load' removes it, and --raw omits it.");
+          err().flush();
+        }
+      }
+      print(
+          "Exported " + records + (records == 1 ? " entry" : " entries") + ".",
+          Json.fields("exported", records, "file", options.file().toString()));
+      return 0;
+    });
   }
 
   /** Sets the quota if that is asked for, and prints what the group reports afterwards. */
@@ -240,33 +239,32 @@ abstract class ServiceCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw bad(e.getMessage());
     }
-    return calling(
-        invoker -> {
-          if (invoker instanceof RoutingClient) {
-            throw new IOException("Each group has its own quota; give the folder of a group");
-          } else if (options.isChange()
-              && !approval.carryOut(
-                  directory,
-                  (ServiceProxy) invoker,
-                  StateQuotaCommand.of(quotaClient(invoker), wanted),
-                  out())) {
-            return 0;
-          }
-          Optional<QuotaClient.Usage> usage = quotaClient(invoker).usage();
-          Long size = usage.map(QuotaClient.Usage::stateBytes).orElse(null);
-          OptionalLong set = usage.map(QuotaClient.Usage::quotaBytes).orElse(OptionalLong.empty());
-          Long quota = set.isPresent() ? set.getAsLong() : null;
-          print(
-              "State: "
-                  + (size == null ? "unknown" : QuotaOptions.format(size))
-                  + ". Quota: "
-                  + (quota == null ? "none" : QuotaOptions.format(quota))
-                  + ".",
-              Json.fields("state_bytes", size, "quota_bytes", quota));
-          if (wanted.isPresent()) {
-            DefaultQuota.warnIfAboveHeap(directory, wanted.getAsLong(), err());
-          }
-          return 0;
-        });
+    return calling(invoker -> {
+      if (invoker instanceof RoutingClient) {
+        throw new IOException("Each group has its own quota; give the folder of a group");
+      } else if (options.isChange()
+          && !approval.carryOut(
+              directory,
+              (ServiceProxy) invoker,
+              StateQuotaCommand.of(quotaClient(invoker), wanted),
+              out())) {
+        return 0;
+      }
+      Optional<QuotaClient.Usage> usage = quotaClient(invoker).usage();
+      Long size = usage.map(QuotaClient.Usage::stateBytes).orElse(null);
+      OptionalLong set = usage.map(QuotaClient.Usage::quotaBytes).orElse(OptionalLong.empty());
+      Long quota = set.isPresent() ? set.getAsLong() : null;
+      print(
+          "State: "
+              + (size == null ? "unknown" : QuotaOptions.format(size))
+              + ". Quota: "
+              + (quota == null ? "none" : QuotaOptions.format(quota))
+              + ".",
+          Json.fields("state_bytes", size, "quota_bytes", quota));
+      if (wanted.isPresent()) {
+        DefaultQuota.warnIfAboveHeap(directory, wanted.getAsLong(), err());
+      }
+      return 0;
+    });
   }
 }

@@ -170,15 +170,14 @@ final class Shell {
       return 0;
     }
     int width = known.keySet().stream().mapToInt(String::length).max().orElse(0);
-    known.forEach(
-        (word, command) -> {
-          String[] description = command.getCommandSpec().usageMessage().description();
-          out.println(
-              "  "
-                  + word
-                  + " ".repeat(width + 2 - word.length())
-                  + (description.length == 0 ? "" : description[0]));
-        });
+    known.forEach((word, command) -> {
+      String[] description = command.getCommandSpec().usageMessage().description();
+      out.println(
+          "  "
+              + word
+              + " ".repeat(width + 2 - word.length())
+              + (description.length == 0 ? "" : description[0]));
+    });
     out.println("  exit" + " ".repeat(Math.max(1, width - 2)) + "Leave (or Ctrl-D).");
     out.println("'help COMMAND' says more. Words with spaces go in quotes.");
     out.flush();

@@ -44,11 +44,10 @@ final class StateReading {
 
   /** Adds a record, given as its JSON fields. */
   void add(Map<String, Object> fields) throws IOException {
-    fields.forEach(
-        (name, value) -> {
-          note(name);
-          note(value);
-        });
+    fields.forEach((name, value) -> {
+      note(name);
+      note(value);
+    });
     if (file != null) {
       file.write(fields);
     }

@@ -98,13 +98,12 @@ class BulkLoadTest {
     Path file = Files.writeString(lines(2000), "x".repeat(5000), StandardOpenOption.APPEND);
     BulkLoad.Target<MapRecords.Append> slow =
         record ->
-            List.of(
-                () -> {
-                  mostUnderWay.accumulateAndGet(underWay.incrementAndGet(), Math::max);
-                  return CompletableFuture.runAsync(
-                      underWay::decrementAndGet,
-                      CompletableFuture.delayedExecutor(30, TimeUnit.MILLISECONDS, service));
-                });
+            List.of(() -> {
+              mostUnderWay.accumulateAndGet(underWay.incrementAndGet(), Math::max);
+              return CompletableFuture.runAsync(
+                  underWay::decrementAndGet,
+                  CompletableFuture.delayedExecutor(30, TimeUnit.MILLISECONDS, service));
+            });
     try (RecordFile input = new RecordFile(file, new LoadOptions())) {
       BulkLoad.run(input, input.check(RecordFormat.LINES, new MapRecords("t"), 10_000), slow, null);
     }

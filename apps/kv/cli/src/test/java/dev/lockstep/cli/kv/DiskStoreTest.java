@@ -83,10 +83,9 @@ class DiskStoreTest {
   private void assertAllIsThere() throws IOException {
     try (ServiceProxy proxy = connect()) {
       KeyValueStore store = new KeyValueStore(proxy);
-      written.forEach(
-          (number, seed) ->
-              assertThat(Arrays.equals(store.get(key(number)).orElseThrow().value(), value(seed)))
-                  .isTrue());
+      written.forEach((number, seed) ->
+          assertThat(Arrays.equals(store.get(key(number)).orElseThrow().value(), value(seed)))
+              .isTrue());
       assertThat(store.count(Optional.of(key(1)), Optional.empty())).isEqualTo(written.size() - 1);
       assertThat(store.quota().usage().orElseThrow().stateBytes())
           .isEqualTo(written.size() * KeyValueService.cost(key(0), value(0)));

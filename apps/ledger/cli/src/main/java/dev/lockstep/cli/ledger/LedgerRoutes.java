@@ -119,13 +119,12 @@ final class LedgerRoutes {
             .path("index", index)
             .returnsText("text/plain")
             .blocking(
-                reading(
-                    request ->
-                        Response.text(
-                            routes
-                                .ledger
-                                .receipt(request.pathNumber("index"), user(request))
-                                .toString()))),
+                reading(request ->
+                    Response.text(
+                        routes
+                            .ledger
+                            .receipt(request.pathNumber("index"), user(request))
+                            .toString()))),
         Route.post(
                 "/v1/ledger/verifications",
                 "verifyReceipt",
@@ -165,18 +164,17 @@ final class LedgerRoutes {
   private CompletableFuture<Response> call(Request request) {
     return new LedgerClient(proxy, request.calls(proxy))
         .callAsync(request.body())
-        .handle(
-            (done, failure) -> {
-              if (failure == null) {
-                return Response.json(new Recorded(done.index(), done.result().array()));
-              }
-              throw failure.getCause() instanceof IllegalArgumentException
-                  ? Problem.notExecuted(
-                      422,
-                      "refused",
-                      "The command is a read, which makes no entry; send it to /v1/queries.")
-                  : Problem.of(failure);
-            });
+        .handle((done, failure) -> {
+          if (failure == null) {
+            return Response.json(new Recorded(done.index(), done.result().array()));
+          }
+          throw failure.getCause() instanceof IllegalArgumentException
+              ? Problem.notExecuted(
+                  422,
+                  "refused",
+                  "The command is a read, which makes no entry; send it to /v1/queries.")
+              : Problem.of(failure);
+        });
   }
 
   private Response latest(Request request) {

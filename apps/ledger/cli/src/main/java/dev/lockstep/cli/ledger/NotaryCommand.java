@@ -93,10 +93,9 @@ final class NotaryCommand implements Runnable {
       int more = conflict.states().size() - MAX_SHOWN_CONFLICTS;
       return conflict.states().stream()
               .limit(MAX_SHOWN_CONFLICTS)
-              .map(
-                  each ->
-                      (each.isReference() ? "reference " : "input ")
-                          + consumed(each.state(), each.consumer()))
+              .map(each ->
+                  (each.isReference() ? "reference " : "input ")
+                      + consumed(each.state(), each.consumer()))
               .collect(Collectors.joining("; "))
           + (more > 0 ? "; and " + more + " more states are consumed" : "");
     } else if (outcome instanceof Outcome.OutsideWindow outside) {

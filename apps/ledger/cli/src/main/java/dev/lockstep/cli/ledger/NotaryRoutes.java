@@ -88,12 +88,11 @@ final class NotaryRoutes {
               Map.of(
                   "states",
                   conflict.states().stream()
-                      .map(
-                          each ->
-                              new Conflict(
-                                  each.state().toString(),
-                                  each.isReference(),
-                                  TxId.hex(each.consumer())))
+                      .map(each ->
+                          new Conflict(
+                              each.state().toString(),
+                              each.isReference(),
+                              TxId.hex(each.consumer())))
                       .toList()));
     } else if (outcome instanceof Outcome.OutsideWindow) {
       throw Problem.notExecuted(409, "outside-window", detail);

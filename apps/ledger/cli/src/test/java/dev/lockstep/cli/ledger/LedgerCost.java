@@ -111,11 +111,10 @@ final class LedgerCost {
     for (; System.nanoTime() - start < SECONDS * 1_000_000_000L; calls++) {
       room.acquire();
       call.get()
-          .whenComplete(
-              (result, failed) -> {
-                failure.compareAndSet(null, failed);
-                room.release();
-              });
+          .whenComplete((result, failed) -> {
+            failure.compareAndSet(null, failed);
+            room.release();
+          });
     }
     room.acquire(IN_FLIGHT);
     assertThat(failure.get()).isNull();
@@ -191,12 +190,11 @@ final class LedgerCost {
   }
 
   private void report() {
-    figures.forEach(
-        (name, values) -> {
-          List<Double> sorted = values.stream().sorted().toList();
-          System.out.printf(
-              "%s: %.0f (%.0f to %.0f)%n",
-              name, sorted.get(sorted.size() / 2), sorted.get(0), sorted.get(sorted.size() - 1));
-        });
+    figures.forEach((name, values) -> {
+      List<Double> sorted = values.stream().sorted().toList();
+      System.out.printf(
+          "%s: %.0f (%.0f to %.0f)%n",
+          name, sorted.get(sorted.size() / 2), sorted.get(0), sorted.get(sorted.size() - 1));
+    });
   }
 }

@@ -59,12 +59,11 @@ final class AnsweringMembers {
     CompletableFuture<Void> enough = new CompletableFuture<>();
     AtomicInteger missing = new AtomicInteger(all.size() - view.faults());
     for (CompletableFuture<Boolean> each : all.values()) {
-      each.thenRun(
-          () -> {
-            if (missing.decrementAndGet() == 0) {
-              enough.completeOnTimeout(null, GRACE_MILLIS, TimeUnit.MILLISECONDS);
-            }
-          });
+      each.thenRun(() -> {
+        if (missing.decrementAndGet() == 0) {
+          enough.completeOnTimeout(null, GRACE_MILLIS, TimeUnit.MILLISECONDS);
+        }
+      });
     }
     CompletableFuture.anyOf(own, enough).join();
     return own.getNow(false);

@@ -269,23 +269,22 @@ final class Journal implements AutoCloseable {
     }
     long first = run * Openings.RUN;
     int count = (int) Math.min(Openings.RUN, size() - first);
-    return read(
-        tree -> {
-          Tile tile = tree.tile(0, first / Tile.WIDTH);
-          ByteBuffer all = ByteBuffer.allocate(count * Opening.BYTES);
-          for (int i = 0; i < count; i++) {
-            Entry entry = Entry.decode(tile.item((int) (first % Tile.WIDTH) + i));
-            if (entry.isBlinded() && clients.test(entry.context().client())) {
-              // A gap must not look like a refusal, so its header becomes one that does not fit.
-              byte[] header = commands(entry.commandOffset(), Opening.BYTES);
-              all.put(
-                  i * Opening.BYTES,
-                  Opening.ofHeader(entry, header == null ? new byte[Opening.BYTES] : header, 0)
-                      .encode());
-            }
-          }
-          return all.array();
-        });
+    return read(tree -> {
+      Tile tile = tree.tile(0, first / Tile.WIDTH);
+      ByteBuffer all = ByteBuffer.allocate(count * Opening.BYTES);
+      for (int i = 0; i < count; i++) {
+        Entry entry = Entry.decode(tile.item((int) (first % Tile.WIDTH) + i));
+        if (entry.isBlinded() && clients.test(entry.context().client())) {
+          // A gap must not look like a refusal, so its header becomes one that does not fit.
+          byte[] header = commands(entry.commandOffset(), Opening.BYTES);
+          all.put(
+              i * Opening.BYTES,
+              Opening.ofHeader(entry, header == null ? new byte[Opening.BYTES] : header, 0)
+                  .encode());
+        }
+      }
+      return all.array();
+    });
   }
 
   /**

@@ -40,11 +40,9 @@ public record LedgerQuota(long serial, long bytes, long usedBytes) {
     return Units.SIZE
         .parse(text)
         .filter(size -> size > 0)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "%s is '%s' but must be above 0, and %s"
-                        .formatted(name, text, Units.SIZE.rule())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "%s is '%s' but must be above 0, and %s".formatted(name, text, Units.SIZE.rule())));
   }
 
   /** Reads the group's quota. The invoker is the proxy itself, not a {@link LedgerClient}. */

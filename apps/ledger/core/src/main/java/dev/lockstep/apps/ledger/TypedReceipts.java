@@ -158,13 +158,9 @@ public final class TypedReceipts {
     CompletableFuture<Void> all =
         CompletableFuture.allOf(
             answers.stream()
-                .map(
-                    answer ->
-                        answer.handle(
-                            (bytes, failure) ->
-                                failure == null
-                                    && isCommandOf(entry, bytes)
-                                    && right.complete(bytes)))
+                .map(answer ->
+                    answer.handle((bytes, failure) ->
+                        failure == null && isCommandOf(entry, bytes) && right.complete(bytes)))
                 .toArray(CompletableFuture[]::new));
     CompletableFuture.anyOf(right, all.completeOnTimeout(null, FETCH_SECONDS, TimeUnit.SECONDS))
         .join();

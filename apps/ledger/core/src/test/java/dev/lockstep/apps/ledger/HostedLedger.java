@@ -70,11 +70,10 @@ final class HostedLedger implements ServiceHost {
   Future<?> beginCheckpoint() throws InterruptedException {
     Snapshot snapshot = ledger.snapshot();
     FutureTask<?> written =
-        new FutureTask<>(
-            () -> {
-              snapshot.writeTo(new ByteArrayOutputStream());
-              return null;
-            });
+        new FutureTask<>(() -> {
+          snapshot.writeTo(new ByteArrayOutputStream());
+          return null;
+        });
     Thread thread = new Thread(written);
     thread.start();
     Await.until(

@@ -106,10 +106,8 @@ class LedgerAccessTest {
       // Sent in another way, these bytes reach the service.
       table.check(Operation.COMPLETE, ORDERED, Operation.COMPLETE.withNumbers(1), "writer");
       table.check(Operation.SET_QUOTA, UNORDERED, Operation.SET_QUOTA.withNumbers(), readers);
-      assertThatThrownBy(
-              () ->
-                  new LedgerAuditors(1, true, new TreeSet<>())
-                      .submit(cluster.client(), new byte[0]))
+      assertThatThrownBy(() ->
+              new LedgerAuditors(1, true, new TreeSet<>()).submit(cluster.client(), new byte[0]))
           .hasMessageContaining("lockstep grant");
     }
   }

@@ -115,20 +115,17 @@ class TypedReceiptsTest {
 
       assertThatThrownBy(() -> CallReceipt.parse(paid.replace("Result: 1", "Result: 9")))
           .hasMessageContaining("its words");
-      assertThatThrownBy(
-              () ->
-                  CallReceipt.parse(
-                          changed(paid, "reply", "ok 9").replace("Result: 1", "Result: 9"))
-                      .verify(trust))
+      assertThatThrownBy(() ->
+              CallReceipt.parse(changed(paid, "reply", "ok 9").replace("Result: 1", "Result: 9"))
+                  .verify(trust))
           .hasMessageContaining("not for this command");
-      assertThatThrownBy(
-              () ->
-                  new CallReceipt(
-                          read.call,
-                          "pay {\"amount\":5,\"note\":\"tea\"}".getBytes(UTF_8),
-                          "ok 1".getBytes(UTF_8),
-                          event.caller)
-                      .verify(trust))
+      assertThatThrownBy(() ->
+              new CallReceipt(
+                      read.call,
+                      "pay {\"amount\":5,\"note\":\"tea\"}".getBytes(UTF_8),
+                      "ok 1".getBytes(UTF_8),
+                      event.caller)
+                  .verify(trust))
           .hasMessageContaining("not that of its caller");
       for (int end = 0; end < paid.lastIndexOf("\n\n"); end += 7) {
         String cut = paid.substring(0, end);

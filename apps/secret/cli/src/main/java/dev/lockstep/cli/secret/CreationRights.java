@@ -22,9 +22,8 @@ final class CreationRights {
 
   CreationRights(Map<String, List<UUID>> creators) {
     subjects.put("", List.of(AccessRule.EVERYBODY));
-    creators.forEach(
-        (prefix, clients) ->
-            subjects.put(prefix, clients.stream().map(RightHolders::subject).toList()));
+    creators.forEach((prefix, clients) ->
+        subjects.put(prefix, clients.stream().map(RightHolders::subject).toList()));
   }
 
   static RightHolders under(String prefix) {
@@ -34,16 +33,14 @@ final class CreationRights {
   /** The longest prefix decided, so a longer one that omits a subject is an exception. */
   List<AccessRule> rules() {
     List<AccessRule> rules = new ArrayList<>();
-    subjects.forEach(
-        (prefix, own) ->
-            own.forEach(
-                subject ->
-                    rules.add(
-                        new AccessRule(
-                            subject,
-                            List.of(SecretService.CREATE),
-                            bytes(prefix),
-                            exceptions(prefix, subject)))));
+    subjects.forEach((prefix, own) ->
+        own.forEach(subject ->
+            rules.add(
+                new AccessRule(
+                    subject,
+                    List.of(SecretService.CREATE),
+                    bytes(prefix),
+                    exceptions(prefix, subject)))));
     return rules;
   }
 

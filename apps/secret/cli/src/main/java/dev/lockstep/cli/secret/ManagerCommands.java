@@ -85,10 +85,8 @@ final class ManagerCommands {
   private static CreationRules rules(SecretClient secrets) {
     return secrets
         .creationRules()
-        .orElseThrow(
-            () ->
-                new CommandFailure(
-                    "this needs version 2 of the service; run 'lockstep upgrade DIR'"));
+        .orElseThrow(() ->
+            new CommandFailure("this needs version 2 of the service; run 'lockstep upgrade DIR'"));
   }
 
   /** A decision on one secret. */
@@ -232,11 +230,10 @@ final class ManagerCommands {
       Map<String, List<String>> shown = new TreeMap<>();
       listed
           .creators()
-          .forEach(
-              (each, clients) -> {
-                report.say("%s", rule(each, names(clients)));
-                shown.put(each, clients.stream().map(ClientNames::show).toList());
-              });
+          .forEach((each, clients) -> {
+            report.say("%s", rule(each, names(clients)));
+            shown.put(each, clients.stream().map(ClientNames::show).toList());
+          });
       if (!shown.containsKey("")) {
         report.say("anybody may create %s names", shown.isEmpty() ? "all" : "other");
       }

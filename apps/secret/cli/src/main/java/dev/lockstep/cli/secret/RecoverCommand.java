@@ -170,13 +170,12 @@ final class RecoverCommand implements Callable<Integer> {
   private static byte[] seal(Recovery secret, Path holder, byte[] to) throws IOException {
     return secret
         .seal(ReplicaCredentials.withSigningKey(holder, "holder"), to)
-        .orElseThrow(
-            () ->
-                new IOException(
-                    holder
-                        + " is not the key of one of replicas "
-                        + secret.info().holders()
-                        + ", or the recipient's key is invalid"));
+        .orElseThrow(() ->
+            new IOException(
+                holder
+                    + " is not the key of one of replicas "
+                    + secret.info().holders()
+                    + ", or the recipient's key is invalid"));
   }
 
   private void write(byte[] bytes) throws IOException {

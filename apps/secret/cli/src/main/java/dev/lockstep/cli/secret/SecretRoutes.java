@@ -94,9 +94,8 @@ final class SecretRoutes {
                     "Show who wrote, read, granted and revoked a secret."))
             .returns(History.class)
             .blocking(
-                explained(
-                    request ->
-                        Response.json(new History(Shown.history(secrets, request.path("name")))))));
+                explained(request ->
+                    Response.json(new History(Shown.history(secrets, request.path("name")))))));
   }
 
   private static Route.Builder named(Route.Builder route) {

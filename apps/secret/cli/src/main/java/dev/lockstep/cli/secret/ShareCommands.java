@@ -91,14 +91,13 @@ final class ShareCommands {
       } else if (all.isEmpty()) {
         out.println("There are no secrets.");
       } else {
-        all.forEach(
-            each ->
-                out.println(
-                    describe(each, faults, exposed.contains(each.name()))
-                        + (doubtful.contains(each.name())
-                            ? "; f replicas MAY read it, unless its value is new"
-                            : "")
-                        + (stranded.contains(each.name()) ? "; NO USABLE OWNER" : "")));
+        all.forEach(each ->
+            out.println(
+                describe(each, faults, exposed.contains(each.name()))
+                    + (doubtful.contains(each.name())
+                        ? "; f replicas MAY read it, unless its value is new"
+                        : "")
+                    + (stranded.contains(each.name()) ? "; NO USABLE OWNER" : "")));
       }
       if (secrets.pendingResumption().isPresent()) {
         throw new CommandFailure(

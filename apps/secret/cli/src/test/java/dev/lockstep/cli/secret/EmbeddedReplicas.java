@@ -40,11 +40,10 @@ final class EmbeddedReplicas implements AutoCloseable {
     View view = view();
     List.copyOf(running.keySet()).stream()
         .filter(id -> view.anyOrNull(id) == null)
-        .forEach(
-            id -> {
-              running.get(id).whenRetired().join();
-              running.remove(id).close();
-            });
+        .forEach(id -> {
+          running.get(id).whenRetired().join();
+          running.remove(id).close();
+        });
     for (int id : GroupSession.ids(view.everybody().toList())) {
       if (!running.containsKey(id)) {
         running.put(

@@ -114,10 +114,9 @@ class SecretSequenceTest extends GroupTest {
   }
 
   private void noteThresholds() {
-    secrets.forEach(
-        (name, secret) ->
-            lowest.merge(
-                secret.value, new Recovery(replicas.host(), name).info().threshold(), Math::min));
+    secrets.forEach((name, secret) ->
+        lowest.merge(
+            secret.value, new Recovery(replicas.host(), name).info().threshold(), Math::min));
   }
 
   /** The owners write again, and not all of them choose another value. */

@@ -46,18 +46,16 @@ final class MemberPoll implements AutoCloseable {
     }
     proxy
         .askOne(member, query)
-        .handleAsync(
-            (answer, failure) ->
-                failure == null ? check.apply(member, answer) : Optional.<byte[]>empty())
-        .thenAccept(
-            kept -> {
-              if (kept.isPresent()) {
-                add(member, kept.get());
-              } else {
-                CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS)
-                    .execute(() -> ask(member, Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS)));
-              }
-            });
+        .handleAsync((answer, failure) ->
+            failure == null ? check.apply(member, answer) : Optional.<byte[]>empty())
+        .thenAccept(kept -> {
+          if (kept.isPresent()) {
+            add(member, kept.get());
+          } else {
+            CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS)
+                .execute(() -> ask(member, Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS)));
+          }
+        });
   }
 
   private synchronized void add(int member, byte[] answer) {

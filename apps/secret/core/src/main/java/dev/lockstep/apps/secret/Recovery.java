@@ -91,13 +91,12 @@ public final class Recovery {
   public Optional<byte[]> seal(ReplicaCredentials holder, byte[] recipient) {
     Hpke keys = new Hpke(holder.deriveSecret(ShareQueries.KEY_PURPOSE));
     return envelope.slots().stream()
-        .flatMap(
-            slot ->
-                keys
-                    .open(binding.stored(slot.replica()), slot.sealed())
-                    .filter(share -> Sharing.matches(slot, share))
-                    .flatMap(share -> Hpke.seal(recipient, binding.released(slot.replica()), share))
-                    .stream())
+        .flatMap(slot ->
+            keys
+                .open(binding.stored(slot.replica()), slot.sealed())
+                .filter(share -> Sharing.matches(slot, share))
+                .flatMap(share -> Hpke.seal(recipient, binding.released(slot.replica()), share))
+                .stream())
         .findFirst();
   }
 

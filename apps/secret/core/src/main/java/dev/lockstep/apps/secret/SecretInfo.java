@@ -62,11 +62,10 @@ public record SecretInfo(
   /** Whether it has an owner that is not among a view's revoked identities. */
   public boolean hasOwnerOutside(Collection<Bytes> revoked) {
     return owners.stream()
-        .anyMatch(
-            each ->
-                !revoked.contains(
-                    new ClientId(each.getMostSignificantBits(), each.getLeastSignificantBits())
-                        .bytes()));
+        .anyMatch(each ->
+            !revoked.contains(
+                new ClientId(each.getMostSignificantBits(), each.getLeastSignificantBits())
+                    .bytes()));
   }
 
   boolean mayRead(UUID client) {

@@ -306,12 +306,11 @@ public final class SecretService extends StoredQuotaService
             ? records.protection(before).afterReshare(after)
             : records.protection(before).afterPut(after, intent.isNewValue);
     long added =
-        growthOf(
-            () -> {
-              putInfo(protection, context);
-              records.setContent(name, content);
-              logPut(before, after, kind, isFree, context);
-            });
+        growthOf(() -> {
+          putInfo(protection, context);
+          records.setContent(name, content);
+          logPut(before, after, kind, isFree, context);
+        });
     changeInSteps(
         added - records.costOfReads(name, SecretService::costOf),
         () -> {
@@ -493,13 +492,10 @@ public final class SecretService extends StoredQuotaService
     } else if (decision.kind() == SecretDecision.Kind.PROMOTE) {
       SecretInfo info = subjectOf(decision);
       require(decision.clients().stream().allMatch(info::mayRead), name, Reason.NOT_LISTED);
-      changeBeyondQuota(
-          () -> {
-            records.put(info.with(joined(info.owners(), decision.clients()), info.readers()));
-            decision
-                .clients()
-                .forEach(each -> records.log(info, Event.Kind.PROMOTE, context, each));
-          });
+      changeBeyondQuota(() -> {
+        records.put(info.with(joined(info.owners(), decision.clients()), info.readers()));
+        decision.clients().forEach(each -> records.log(info, Event.Kind.PROMOTE, context, each));
+      });
     }
     changeBeyondQuota(() -> records.setRules(next));
     return true;

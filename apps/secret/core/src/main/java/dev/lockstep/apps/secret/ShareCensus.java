@@ -67,10 +67,8 @@ final class ShareCensus {
     long lost = count(kind -> kind.spareAmong(group.members()) < 0);
     long unreadable = count(kind -> kind.spareAmong(group.reachable()) < 0) - lost;
     long stale =
-        count(
-            kind ->
-                kind.spareAmong(group.members()) >= 0
-                    && !kind.holders.containsAll(group.members()));
+        count(kind ->
+            kind.spareAmong(group.members()) >= 0 && !kind.holders.containsAll(group.members()));
     List<ServiceCondition> all = new ArrayList<>();
     if (lost > 0) {
       all.add(

@@ -38,9 +38,8 @@ record ShareCollector(ServiceProxy proxy, Duration patience, Predicate<SecretInf
                     ? Optional.of(answer)
                     : oneTime
                         .open(binding.released(member), answer)
-                        .filter(
-                            share ->
-                                Sharing.matches(envelope.slotOf(member).orElseThrow(), share)))) {
+                        .filter(share ->
+                            Sharing.matches(envelope.slotOf(member).orElseThrow(), share)))) {
       long deadline = System.nanoTime() + patience.toNanos();
       while (true) {
         SortedMap<Integer, byte[]> answers =

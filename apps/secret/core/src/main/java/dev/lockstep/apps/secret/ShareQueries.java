@@ -88,11 +88,10 @@ final class ShareQueries {
         content
             .envelope()
             .slotOf(own)
-            .flatMap(
-                slot ->
-                    keys()
-                        .open(binding.stored(own), slot.sealed())
-                        .filter(opened -> Sharing.matches(slot, opened)));
+            .flatMap(slot ->
+                keys()
+                    .open(binding.stored(own), slot.sealed())
+                    .filter(opened -> Sharing.matches(slot, opened)));
     return share.isEmpty()
         ? UNREADABLE.clone()
         : Hpke.seal(oneTimeKey, binding.released(own), share.get()).orElse(null);

@@ -98,11 +98,9 @@ final class Sharing {
     List<Integer> holders = envelope.holders();
     ShamirSplitSecretShare[] points =
         shares.entrySet().stream()
-            .map(
-                each ->
-                    new ShamirSplitSecretShare(
-                        Arrays.copyOf(each.getValue(), KEY_BYTES),
-                        holders.indexOf(each.getKey()) + 1))
+            .map(each ->
+                new ShamirSplitSecretShare(
+                    Arrays.copyOf(each.getValue(), KEY_BYTES), holders.indexOf(each.getKey()) + 1))
             .toArray(ShamirSplitSecretShare[]::new);
     try {
       return ShamirSplitSecret.getInstance(FIELD, points).getSecret();

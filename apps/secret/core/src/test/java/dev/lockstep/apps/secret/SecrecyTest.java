@@ -185,11 +185,10 @@ class SecrecyTest {
 
   private static List<byte[]> answers(ServiceProxy proxy, String name, long version, Hpke oneTime) {
     return Stream.of(0, 1, 2, 3)
-        .map(
-            replica ->
-                proxy
-                    .askOne(replica, ShareQueries.shareQuery(name, version, oneTime.publicKey()))
-                    .join())
+        .map(replica ->
+            proxy
+                .askOne(replica, ShareQueries.shareQuery(name, version, oneTime.publicKey()))
+                .join())
         .filter(answer -> answer.length > 0)
         .toList();
   }

@@ -49,18 +49,17 @@ public final class ShardsApplication implements Application {
       throw new IllegalArgumentException(
           Group.PARAMETER + " is " + version + ", but this release knows only version 1");
     }
-    parameters.forEach(
-        (name, value) -> {
-          if (name.startsWith("shards.") && !(name.equals(SERVICE) && value.equals("custom"))) {
-            throw new IllegalArgumentException(
-                "a shard's only parameter is "
-                    + SERVICE
-                    + "=custom, not "
-                    + name
-                    + "="
-                    + Text.printable(value));
-          }
-        });
+    parameters.forEach((name, value) -> {
+      if (name.startsWith("shards.") && !(name.equals(SERVICE) && value.equals("custom"))) {
+        throw new IllegalArgumentException(
+            "a shard's only parameter is "
+                + SERVICE
+                + "=custom, not "
+                + name
+                + "="
+                + Text.printable(value));
+      }
+    });
     return Optional.of(new Extension(parameters.containsKey(SERVICE)));
   }
 

@@ -50,12 +50,11 @@ public final class ShardedCounters implements Partitionable, RequestVerifier {
   @Override
   public Export exportRange(KeyRange range, int maxBytes) {
     ByteWriter out = new ByteWriter();
-    counts.forEach(
-        (key, count) -> {
-          if (range.contains(key)) {
-            out.flag(true).bytes(key).i32(count);
-          }
-        });
+    counts.forEach((key, count) -> {
+      if (range.contains(key)) {
+        out.flag(true).bytes(key).i32(count);
+      }
+    });
     return new Export(range, new Bytes(out.flag(false).toByteArray()));
   }
 

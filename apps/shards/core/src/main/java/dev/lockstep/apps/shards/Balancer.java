@@ -84,18 +84,17 @@ public final class Balancer {
     double best = candidates.stream().mapToDouble(Candidate::peak).min().orElse(0);
     return candidates.stream()
         .filter(each -> each.peak() <= Math.min(best * TOLERANCE, busy.getValue() * MIN_GAIN))
-        .map(
-            each ->
-                new Proposal(
-                    busy.getKey(),
-                    idle.getKey(),
-                    each.ranges(),
-                    each.ranges().stream()
-                        .mapToLong(range -> sizes.applyAsLong(busy.getKey(), range))
-                        .sum(),
-                    busy.getValue(),
-                    idle.getValue(),
-                    each.rate()))
+        .map(each ->
+            new Proposal(
+                busy.getKey(),
+                idle.getKey(),
+                each.ranges(),
+                each.ranges().stream()
+                    .mapToLong(range -> sizes.applyAsLong(busy.getKey(), range))
+                    .sum(),
+                busy.getValue(),
+                idle.getValue(),
+                each.rate()))
         .min(Comparator.comparingLong(Proposal::bytes));
   }
 

@@ -169,21 +169,20 @@ public final class Group {
     Queue<T> answers = new ConcurrentLinkedQueue<>();
     AtomicInteger failed = new AtomicInteger();
     for (CompletableFuture<byte[]> each : asked) {
-      each.whenComplete(
-          (answer, failure) -> {
-            try {
-              Wire.require(failure == null, "no answer");
-              answers.add(Wire.decode(answer, results));
-              if (answers.size() >= view.size() - view.faults()) {
-                enough.complete(List.copyOf(answers));
-              }
-            } catch (RefusedException e) {
-              if (failed.incrementAndGet() > view.faults()) {
-                enough.completeExceptionally(
-                    new ShardException("too few replicas of group " + name + " answer"));
-              }
-            }
-          });
+      each.whenComplete((answer, failure) -> {
+        try {
+          Wire.require(failure == null, "no answer");
+          answers.add(Wire.decode(answer, results));
+          if (answers.size() >= view.size() - view.faults()) {
+            enough.complete(List.copyOf(answers));
+          }
+        } catch (RefusedException e) {
+          if (failed.incrementAndGet() > view.faults()) {
+            enough.completeExceptionally(
+                new ShardException("too few replicas of group " + name + " answer"));
+          }
+        }
+      });
     }
     enough.whenComplete((all, failure) -> asked.forEach(each -> each.cancel(false)));
     return enough;

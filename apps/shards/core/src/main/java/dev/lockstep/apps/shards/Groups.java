@@ -131,14 +131,13 @@ public final class Groups implements AutoCloseable {
     Map<Group, CompletableFuture<GroupStatus>> asked = new LinkedHashMap<>();
     names.stream().map(this::get).forEach(group -> asked.put(group, group.statusAsync()));
     Survey survey = new Survey(new LinkedHashMap<>(), new LinkedHashMap<>());
-    asked.forEach(
-        (group, status) -> {
-          try {
-            survey.statuses().put(group.name(), group.check(group.await(status)));
-          } catch (InvocationException e) {
-            survey.problems().put(group.name(), e);
-          }
-        });
+    asked.forEach((group, status) -> {
+      try {
+        survey.statuses().put(group.name(), group.check(group.await(status)));
+      } catch (InvocationException e) {
+        survey.problems().put(group.name(), e);
+      }
+    });
     requireOneStore(survey.statuses().values());
     return survey;
   }

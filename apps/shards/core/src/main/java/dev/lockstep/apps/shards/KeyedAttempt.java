@@ -76,22 +76,18 @@ final class KeyedAttempt {
     }
     return completedFuture(source)
         .thenApply(groups::get)
-        .thenCompose(
-            group ->
-                group.callAsync(
-                    Operation.HANDOVERS, keys::writeTo, in -> Wire.list(in, Claim::read)))
-        .exceptionally(
-            failure -> {
-              throw new InvocationException(
-                  InvocationException.Outcome.NOT_EXECUTED,
-                  "Not executed: a command with an idempotency key needs group %s for 15 minutes after its key has left it: %s"
-                      .formatted(source, Futures.unwrap(failure).getMessage()));
-            })
-        .thenCompose(
-            handovers -> {
-              learn(source, handovers);
-              return run();
-            });
+        .thenCompose(group ->
+            group.callAsync(Operation.HANDOVERS, keys::writeTo, in -> Wire.list(in, Claim::read)))
+        .exceptionally(failure -> {
+          throw new InvocationException(
+              InvocationException.Outcome.NOT_EXECUTED,
+              "Not executed: a command with an idempotency key needs group %s for 15 minutes after its key has left it: %s"
+                  .formatted(source, Futures.unwrap(failure).getMessage()));
+        })
+        .thenCompose(handovers -> {
+          learn(source, handovers);
+          return run();
+        });
   }
 
   private CompletableFuture<Optional<byte[]>> offer() {

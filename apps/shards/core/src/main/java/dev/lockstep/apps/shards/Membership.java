@@ -37,12 +37,11 @@ final class Membership {
    * who saw an approval could otherwise use it again.
    */
   static byte[] statement(Operation operation, long serial, UUID caller, byte[] fields) {
-    return operation.with(
-        out ->
-            out.i64(serial + 1)
-                .i64(caller.getMostSignificantBits())
-                .i64(caller.getLeastSignificantBits())
-                .bytes(fields));
+    return operation.with(out ->
+        out.i64(serial + 1)
+            .i64(caller.getMostSignificantBits())
+            .i64(caller.getLeastSignificantBits())
+            .bytes(fields));
   }
 
   /** Counts an approved command, and records what it changed. */

@@ -275,11 +275,10 @@ public final class Mover {
     return verifier
         .peer(signer.name())
         .filter(peer -> peer.generation().equals(signer.generation()))
-        .orElseThrow(
-            () ->
-                new ShardException(
-                    "group %s does not know the keys of group %s; run 'lockstep shards init' again"
-                        .formatted(verifier.name(), signer.name())));
+        .orElseThrow(() ->
+            new ShardException(
+                "group %s does not know the keys of group %s; run 'lockstep shards init' again"
+                    .formatted(verifier.name(), signer.name())));
   }
 
   private static void updateViews(Group verifier, GroupStatus status, Group signer) {

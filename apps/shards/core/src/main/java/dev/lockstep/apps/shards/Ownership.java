@@ -338,11 +338,10 @@ final class Ownership {
     Wire.optional(out, outgoing, Move::writeTo);
     Wire.optional(out, unsealed, KeyRange::writeTo);
     out.i32(sealed.size());
-    sealed.forEach(
-        (slice, each) -> {
-          slice.writeTo(out);
-          out.bytes(each.data().array());
-        });
+    sealed.forEach((slice, each) -> {
+      slice.writeTo(out);
+      out.bytes(each.data().array());
+    });
     Wire.list(
         out, expected.values(), (each, to) -> each.plan().writeTo(to.i64(each.reservedBytes())));
     handovers.writeTo(out);

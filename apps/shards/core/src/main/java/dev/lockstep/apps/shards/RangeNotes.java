@@ -33,9 +33,8 @@ final class RangeNotes {
 
   List<String> sentences() {
     List<String> sentences = new ArrayList<>();
-    ranges.forEach(
-        (sentence, all) ->
-            all.forEach(range -> sentences.add(sentence.replace(RANGE, range.toString()))));
+    ranges.forEach((sentence, all) ->
+        all.forEach(range -> sentences.add(sentence.replace(RANGE, range.toString()))));
     return sentences;
   }
 }

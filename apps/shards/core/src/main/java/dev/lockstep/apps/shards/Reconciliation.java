@@ -52,11 +52,10 @@ final class Reconciliation {
     // A group that was not restored drops its adopted slices in the ordinary way, by attestation.
     sealed.stream()
         .filter(slice -> !pending.contains(slice))
-        .filter(
-            slice ->
-                restored.contains(slice.source())
-                    || !groups.containsKey(slice.target())
-                    || verdictsOn(slice).stream().anyMatch(this::needsNewEpoch))
+        .filter(slice ->
+            restored.contains(slice.source())
+                || !groups.containsKey(slice.target())
+                || verdictsOn(slice).stream().anyMatch(this::needsNewEpoch))
         .forEach(discarded::add);
   }
 
@@ -71,11 +70,10 @@ final class Reconciliation {
     return target != null
         && target.map().epochs(slice.range()).getMax() < slice.epoch()
         && verdictsOn(slice).stream()
-            .allMatch(
-                each ->
-                    each.kind() == Kind.NEWEST
-                        && each.survivor() != null
-                        && slice.equals(each.survivor().slice()));
+            .allMatch(each ->
+                each.kind() == Kind.NEWEST
+                    && each.survivor() != null
+                    && slice.equals(each.survivor().slice()));
   }
 
   private boolean needsNewEpoch(Verdict verdict) {
@@ -123,11 +121,10 @@ final class Reconciliation {
     }
     boolean couldAdopt =
         discarded.stream()
-            .anyMatch(
-                each ->
-                    each.target().equals(name)
-                        && each.range().contains(segment.range())
-                        && each.epoch() > old.epoch());
+            .anyMatch(each ->
+                each.target().equals(name)
+                    && each.range().contains(segment.range())
+                    && each.epoch() > old.epoch());
     boolean misleads = old.isLost() || old.epoch() > owner.epoch();
     boolean isParty = old.group().equals(name) || owner.group().equals(name);
     return isRestored || isParty || misleads || couldAdopt ? owner : old;

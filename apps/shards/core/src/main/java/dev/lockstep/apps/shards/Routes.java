@@ -46,10 +46,8 @@ final class Routes {
   boolean haveTenures() {
     List<Link> older =
         links.values().stream()
-            .filter(
-                link ->
-                    !ExecutionRule.SHARD_TENURES.holdsUnder(
-                        link.group.proxy().view().rulesVersion()))
+            .filter(link ->
+                !ExecutionRule.SHARD_TENURES.holdsUnder(link.group.proxy().view().rulesVersion()))
             .toList();
     older.forEach(Link::probe);
     return older.isEmpty();

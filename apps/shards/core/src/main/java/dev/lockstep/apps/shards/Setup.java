@@ -181,10 +181,9 @@ public final class Setup {
             other.equals(group)
                 || status
                     .peer(other.name())
-                    .filter(
-                        peer ->
-                            peer.generation().equals(other.generation())
-                                && peer.view() >= other.proxy().view().id())
+                    .filter(peer ->
+                        peer.generation().equals(other.generation())
+                            && peer.view() >= other.proxy().view().id())
                     .isPresent();
         if (!isKnown) {
           approved(

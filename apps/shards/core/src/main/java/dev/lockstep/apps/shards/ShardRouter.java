@@ -52,12 +52,11 @@ public final class ShardRouter implements AutoCloseable {
   private final Semaphore room = new Semaphore(MAX_ASYNC_CALLS);
   private final Map<KeyRange, CompletableFuture<Part>> lastWrites = new ConcurrentHashMap<>();
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, Futures.THREAD_PREFIX + "-router");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, Futures.THREAD_PREFIX + "-router");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   /**
    * Takes over the connections.
@@ -229,16 +228,15 @@ public final class ShardRouter implements AutoCloseable {
         (isRead
                 ? proxy.withTimeout(limit).invokeUnorderedAsync(wrapped)
                 : proxy.invokeOrderedAsync(wrapped))
-            .whenComplete(
-                (reply, failure) -> {
-                  if (failure != null) {
-                    onFailure(link, Futures.unwrap(failure), isRead);
-                  } else if (isKeyed && (reply.length == 0 || reply[0] == Wire.OK)) {
-                    onTenure(link, own, reply);
-                  } else {
-                    onReply(link, part, reply);
-                  }
-                });
+            .whenComplete((reply, failure) -> {
+              if (failure != null) {
+                onFailure(link, Futures.unwrap(failure), isRead);
+              } else if (isKeyed && (reply.length == 0 || reply[0] == Wire.OK)) {
+                onTenure(link, own, reply);
+              } else {
+                onReply(link, part, reply);
+              }
+            });
       } catch (RuntimeException e) {
         fail(e);
       }
@@ -265,17 +263,16 @@ public final class ShardRouter implements AutoCloseable {
       } else {
         attempt
             .run()
-            .whenComplete(
-                (reply, failure) -> {
-                  if (failure != null) {
-                    onFailure(link, Futures.unwrap(failure), false);
-                  } else if (reply.isPresent()) {
-                    succeed(keys, reply.get());
-                  } else {
-                    endedEpoch = attempt.epoch();
-                    attempt();
-                  }
-                });
+            .whenComplete((reply, failure) -> {
+              if (failure != null) {
+                onFailure(link, Futures.unwrap(failure), false);
+              } else if (reply.isPresent()) {
+                succeed(keys, reply.get());
+              } else {
+                endedEpoch = attempt.epoch();
+                attempt();
+              }
+            });
       }
     }
 

@@ -23,17 +23,16 @@ record SliceDelivery(Group source, Group target, Move slice) {
     String sealed = source.attest(Operation.ATTEST_SEALED, slice::writeTo);
     return source
         .await(fetched)
-        .map(
-            data ->
-                new Adopted(
-                    data.length,
-                    target.call(
-                        Operation.ADOPT,
-                        out -> {
-                          slice.writeTo(out);
-                          out.bytes(data).text(sealed);
-                        },
-                        ByteReader::flag)));
+        .map(data ->
+            new Adopted(
+                data.length,
+                target.call(
+                    Operation.ADOPT,
+                    out -> {
+                      slice.writeTo(out);
+                      out.bytes(data).text(sealed);
+                    },
+                    ByteReader::flag)));
   }
 
   void drop() {

@@ -129,19 +129,15 @@ public record StoreFolder(Path path, Map<String, Path> groups) {
       clients.put(group.getKey(), client(group.getValue(), asMover));
     }
     List<Group> connected = new ArrayList<>();
-    clients.forEach(
-        (name, client) -> {
-          ClientSettings settings =
-              new ClientSettings(
-                  client
-                      .settings()
-                      .timing()
-                      .withCallTimeout(TimeUnit.MICROSECONDS.convert(timeout)),
-                  client.settings().queuedCalls());
-          connected.add(
-              new Group(
-                  name, client.cluster(), ServiceProxy.builder(client).settings(settings).build()));
-        });
+    clients.forEach((name, client) -> {
+      ClientSettings settings =
+          new ClientSettings(
+              client.settings().timing().withCallTimeout(TimeUnit.MICROSECONDS.convert(timeout)),
+              client.settings().queuedCalls());
+      connected.add(
+          new Group(
+              name, client.cluster(), ServiceProxy.builder(client).settings(settings).build()));
+    });
     return new Groups(connected);
   }
 

@@ -147,10 +147,9 @@ final class Succession {
         .formatted(
             RANGE,
             copies.stream()
-                .map(
-                    copy ->
-                        "--keep %s (%s)"
-                            .formatted(copy.group(), copy.isServed() ? "in use" : "not in use"))
+                .map(copy ->
+                    "--keep %s (%s)"
+                        .formatted(copy.group(), copy.isServed() ? "in use" : "not in use"))
                 .distinct()
                 .collect(Collectors.joining(" or ")));
   }

@@ -112,10 +112,9 @@ final class DirectGroup {
     for (DirectGroup group : groups) {
       groups.stream()
           .filter(other -> other != group)
-          .forEach(
-              other ->
-                  group.approved(
-                      Operation.INTRODUCE, out -> out.text(other.name).bytes(other.trust())));
+          .forEach(other ->
+              group.approved(
+                  Operation.INTRODUCE, out -> out.text(other.name).bytes(other.trust())));
     }
   }
 
@@ -268,22 +267,20 @@ final class DirectGroup {
   boolean adopt(Parcel parcel) {
     return callAs(
         STRANGER,
-        Operation.ADOPT.with(
-            out -> {
-              parcel.slice.writeTo(out);
-              out.bytes(parcel.data).text(parcel.note);
-            }),
+        Operation.ADOPT.with(out -> {
+          parcel.slice.writeTo(out);
+          out.bytes(parcel.data).text(parcel.note);
+        }),
         ByteReader::flag);
   }
 
   void drop(Move slice, String note) {
     callAs(
         STRANGER,
-        Operation.DROP.with(
-            out -> {
-              slice.writeTo(out);
-              out.text(note);
-            }),
+        Operation.DROP.with(out -> {
+          slice.writeTo(out);
+          out.text(note);
+        }),
         in -> true);
   }
 

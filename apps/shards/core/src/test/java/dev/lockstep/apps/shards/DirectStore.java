@@ -71,14 +71,13 @@ record DirectStore(List<DirectGroup> groups) {
                     .map(option -> option.substring("--keep ".length()))
                     .toList()));
     DirectGroup.introduce(groups);
-    plan.apply(
-        (name, rewrite, isFinal) -> {
-          hook.run();
-          DirectGroup group = named(name);
-          String generation = isFinal ? group.generation() : group.status().identity().generation();
-          group.approved(Operation.REWRITE, out -> rewrite.writeTo(out.text(generation)));
-          return group.status();
-        });
+    plan.apply((name, rewrite, isFinal) -> {
+      hook.run();
+      DirectGroup group = named(name);
+      String generation = isFinal ? group.generation() : group.status().identity().generation();
+      group.approved(Operation.REWRITE, out -> rewrite.writeTo(out.text(generation)));
+      return group.status();
+    });
     resume();
     List<String> lines = new ArrayList<>(plan.outcome().changes());
     lines.addAll(plan.outcome().lost());

@@ -67,10 +67,9 @@ final class LocalStore implements AutoCloseable {
     ClientSettings settings = ClientSettings.builder().callTimeout(timeout).build();
     return new Groups(
         Stream.of(names)
-            .map(
-                name ->
-                    new Group(
-                        name, clusters.get(name).config(), clusters.get(name).newClient(settings)))
+            .map(name ->
+                new Group(
+                    name, clusters.get(name).config(), clusters.get(name).newClient(settings)))
             .toList());
   }
 

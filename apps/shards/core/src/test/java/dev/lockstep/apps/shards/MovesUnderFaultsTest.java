@@ -95,14 +95,13 @@ class MovesUnderFaultsTest {
 
   private Thread start(org.junit.jupiter.api.function.Executable task) {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                task.execute();
-              } catch (Throwable e) {
-                failures.add(e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            task.execute();
+          } catch (Throwable e) {
+            failures.add(e);
+          }
+        });
     thread.start();
     return thread;
   }

@@ -90,12 +90,11 @@ class RestoreOrderTest {
     Map<String, Integer> values = new HashMap<>(latest);
     values
         .keySet()
-        .removeIf(
-            key ->
-                !group.serves(key)
-                    && (store.owner(key) != null
-                        || status.sealed().stream()
-                            .noneMatch(slice -> slice.range().contains(Fixtures.bytes(key)))));
+        .removeIf(key ->
+            !group.serves(key)
+                && (store.owner(key) != null
+                    || status.sealed().stream()
+                        .noneMatch(slice -> slice.range().contains(Fixtures.bytes(key)))));
     backups
         .computeIfAbsent(group.name, name -> new ArrayList<>())
         .add(new Backup(group.snapshot(), values));
@@ -237,11 +236,10 @@ class RestoreOrderTest {
     for (Backup backup : chosen.values()) {
       backup
           .values()
-          .forEach(
-              (key, value) -> {
-                assertThat(store.get(key)).as("key '%s'", key).containsOnlyDigits();
-                assertThat(Integer.parseInt(store.get(key))).isGreaterThanOrEqualTo(value);
-              });
+          .forEach((key, value) -> {
+            assertThat(store.get(key)).as("key '%s'", key).containsOnlyDigits();
+            assertThat(Integer.parseInt(store.get(key))).isGreaterThanOrEqualTo(value);
+          });
     }
     assertServing();
   }

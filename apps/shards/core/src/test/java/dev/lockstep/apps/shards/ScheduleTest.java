@@ -64,10 +64,9 @@ class ScheduleTest {
       for (String key : KEYS) {
         List<DirectGroup> owners = owners(key);
         assertThat(owners).as("owners of '%s'", key).hasSizeLessThan(2);
-        owners.forEach(
-            owner ->
-                assertThat(owner.store().get(bytes(key)))
-                    .isEqualTo(Optional.ofNullable(model.get(key))));
+        owners.forEach(owner ->
+            assertThat(owner.store().get(bytes(key)))
+                .isEqualTo(Optional.ofNullable(model.get(key))));
       }
     }
   }
@@ -196,9 +195,8 @@ class ScheduleTest {
     client = RangeMap.of("a", 0);
     versions.clear();
     model.clear();
-    KEYS.forEach(
-        key ->
-            owners(key).get(0).store().get(bytes(key)).ifPresent(entry -> model.put(key, entry)));
+    KEYS.forEach(key ->
+        owners(key).get(0).store().get(bytes(key)).ifPresent(entry -> model.put(key, entry)));
     run(60);
     settle();
   }

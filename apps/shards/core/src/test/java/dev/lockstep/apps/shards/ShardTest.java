@@ -255,10 +255,8 @@ class ShardTest {
     Move tooLong = a.nextPlan(b, range("k".repeat(9000), null));
     assertRefused(a, () -> a.call(Operation.PLAN, tooLong::writeTo), "at most 8193");
     String prefix = "k".repeat(8000);
-    assertThatThrownBy(
-            () ->
-                IntStream.range(10, 30)
-                    .forEach(i -> a.move(b, range(prefix + i, prefix + i + "x"))))
+    assertThatThrownBy(() ->
+            IntStream.range(10, 30).forEach(i -> a.move(b, range(prefix + i, prefix + i + "x"))))
         .hasMessageContaining("map is full");
     b.move(a, range(prefix + 10, prefix + "10x"));
     a.move(b, range("", prefix + 11));
@@ -318,11 +316,10 @@ class ShardTest {
     fill("m");
     Parcel parcel = a.seal(a.plan(b, range("m", null)));
     byte[] adopt =
-        Operation.ADOPT.with(
-            out -> {
-              parcel.slice().writeTo(out);
-              out.bytes(parcel.data()).text(parcel.note());
-            });
+        Operation.ADOPT.with(out -> {
+          parcel.slice().writeTo(out);
+          out.bytes(parcel.data()).text(parcel.note());
+        });
     byte[] before = b.snapshot();
     TestContexts contexts = new TestContexts();
     Random random = new Random(1);

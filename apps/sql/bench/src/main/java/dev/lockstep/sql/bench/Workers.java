@@ -38,11 +38,10 @@ public final class Workers {
       for (int i = 0; i < count; i++) {
         int number = i;
         ends.add(
-            threads.submit(
-                () -> {
-                  task.run(number);
-                  return null;
-                }));
+            threads.submit(() -> {
+              task.run(number);
+              return null;
+            }));
       }
       Exception failure = null;
       for (Future<?> end : ends) {

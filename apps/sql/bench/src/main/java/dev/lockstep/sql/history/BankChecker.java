@@ -76,15 +76,14 @@ public final class BankChecker {
                 Kind.UNASKED_COMMIT, call + " was refused, but " + entry + " is in the ledger."));
       }
     }
-    asked.forEach(
-        (id, call) -> {
-          if (call.isCommitted() && !booked.containsKey(id)) {
-            anomalies.add(
-                new Anomaly(
-                    Kind.LOST_COMMIT,
-                    call + " was acknowledged, but transfer " + id + " is not in the ledger."));
-          }
-        });
+    asked.forEach((id, call) -> {
+      if (call.isCommitted() && !booked.containsKey(id)) {
+        anomalies.add(
+            new Anomaly(
+                Kind.LOST_COMMIT,
+                call + " was acknowledged, but transfer " + id + " is not in the ledger."));
+      }
+    });
     if (!expected.equals(end)) {
       anomalies.add(
           new Anomaly(

@@ -98,12 +98,11 @@ public final class SnapshotChecker {
 
   private void addReadsAndWrites() {
     Map<Long, List<Long>> lists = versions.versions();
-    lists.forEach(
-        (key, values) -> {
-          for (int i = 1; i < values.size(); i++) {
-            graph.add(writer(key, values.get(i - 1)), writer(key, values.get(i)), Why.WW, key);
-          }
-        });
+    lists.forEach((key, values) -> {
+      for (int i = 1; i < values.size(); i++) {
+        graph.add(writer(key, values.get(i - 1)), writer(key, values.get(i)), Why.WW, key);
+      }
+    });
     Map<Long, Set<Integer>> unreadWriters = unreadWriters(lists);
     for (Seen seen : versions.seen()) {
       List<Long> values = lists.get(seen.key());

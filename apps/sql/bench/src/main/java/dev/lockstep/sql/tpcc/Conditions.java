@@ -109,14 +109,14 @@ public final class Conditions {
    */
   private static String unbalancedCustomers(String ownAmount, String furtherAmounts) {
     return """
-        select count(*) from (select w from (
-            select c_w_id as w, c_d_id as d, c_id as c, %s as amount from customer
-            union all select o_w_id, o_d_id, o_c_id, -ol_amount from order_line
-              join orders on o_w_id = ol_w_id and o_d_id = ol_d_id and o_id = ol_o_id
-              where ol_delivery_d is not null
-            %s) amounts
-          group by w, d, c having sum(amount) <> 0) unbalanced
-        """
+    select count(*) from (select w from (
+        select c_w_id as w, c_d_id as d, c_id as c, %s as amount from customer
+        union all select o_w_id, o_d_id, o_c_id, -ol_amount from order_line
+          join orders on o_w_id = ol_w_id and o_d_id = ol_d_id and o_id = ol_o_id
+          where ol_delivery_d is not null
+        %s) amounts
+      group by w, d, c having sum(amount) <> 0) unbalanced
+    """
         .formatted(ownAmount, furtherAmounts);
   }
 

@@ -79,17 +79,16 @@ public record Result(
       double processorSeconds,
       List<Integer> violated) {
     Map<Kind, OfKind> kinds = new EnumMap<>(Kind.class);
-    measured.kinds.forEach(
-        (kind, of) ->
-            kinds.put(
-                kind,
-                new OfKind(
-                    of.committed,
-                    of.rolledBack,
-                    of.retries,
-                    of.failed,
-                    Latency.of(of.latencyMicros),
-                    Latency.of(of.commitMicros))));
+    measured.kinds.forEach((kind, of) ->
+        kinds.put(
+            kind,
+            new OfKind(
+                of.committed,
+                of.rolledBack,
+                of.retries,
+                of.failed,
+                Latency.of(of.latencyMicros),
+                Latency.of(of.commitMicros))));
     long committed = kinds.values().stream().mapToLong(OfKind::committed).sum();
     double minutes = options.seconds() / 60.0;
     return new Result(
@@ -156,20 +155,19 @@ public record Result(
         "p99 ms",
         "max ms",
         "commit p50");
-    kinds.forEach(
-        (kind, of) ->
-            line(
-                text,
-                "%-13s %9d %9d %9d %8.1f %8.1f %8.1f %8.1f %10.1f",
-                kind.name().toLowerCase(Locale.ROOT).replace('_', '-'),
-                of.committed,
-                of.retries,
-                of.failed,
-                of.latencyMillis.p50,
-                of.latencyMillis.p90,
-                of.latencyMillis.p99,
-                of.latencyMillis.max,
-                of.commitMillis.p50));
+    kinds.forEach((kind, of) ->
+        line(
+            text,
+            "%-13s %9d %9d %9d %8.1f %8.1f %8.1f %8.1f %10.1f",
+            kind.name().toLowerCase(Locale.ROOT).replace('_', '-'),
+            of.committed,
+            of.retries,
+            of.failed,
+            of.latencyMillis.p50,
+            of.latencyMillis.p90,
+            of.latencyMillis.p99,
+            of.latencyMillis.max,
+            of.commitMillis.p50));
     line(
         text,
         "new orders per minute %.0f, transactions per minute %.0f",

@@ -196,10 +196,9 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
     return new SqlClusterFile(
         ENGINE,
         cluster.members().stream()
-            .map(
-                member ->
-                    new SqlClusterFile.Session(
-                        member.id(), member.host(), member.peerPort() + SessionMessage.PORT_OFFSET))
+            .map(member ->
+                new SqlClusterFile.Session(
+                    member.id(), member.host(), member.peerPort() + SessionMessage.PORT_OFFSET))
             .toList());
   }
 

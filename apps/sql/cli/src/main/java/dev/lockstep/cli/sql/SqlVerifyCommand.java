@@ -86,16 +86,15 @@ public final class SqlVerifyCommand implements Callable<Integer> {
       all.put("silent", found.silent());
       all.put("repairing", found.repairing());
       Map<Integer, Object> trials = new LinkedHashMap<>();
-      loads.forEach(
-          (replica, load) ->
-              trials.put(
-                  replica,
-                  new TreeMap<>(
-                      Map.of(
-                          "status",
-                          load.status().name().toLowerCase(Locale.ROOT),
-                          "reason",
-                          load.reason()))));
+      loads.forEach((replica, load) ->
+          trials.put(
+              replica,
+              new TreeMap<>(
+                  Map.of(
+                      "status",
+                      load.status().name().toLowerCase(Locale.ROOT),
+                      "reason",
+                      load.reason()))));
       all.put("loads", trials);
       Json.print(out, all);
     } else {

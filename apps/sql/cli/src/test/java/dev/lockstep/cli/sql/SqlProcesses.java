@@ -205,11 +205,10 @@ final class SqlProcesses implements AutoCloseable {
   private void endDatabase(int id) {
     try {
       PostgresServer.process(replica(id).resolve("database"))
-          .ifPresent(
-              server -> {
-                server.destroy();
-                server.onExit().orTimeout(20, TimeUnit.SECONDS).join();
-              });
+          .ifPresent(server -> {
+            server.destroy();
+            server.onExit().orTimeout(20, TimeUnit.SECONDS).join();
+          });
     } catch (IOException e) {
       throw new IllegalStateException(e);
     }

@@ -62,17 +62,16 @@ class SqlServeTest {
             DriverManager.getConnection(
                 "jdbc:postgresql://127.0.0.1:" + port + "/shop", "any", password)) {
           FutureTask<Void> changes =
-              new FutureTask<>(
-                  () -> {
-                    run("leader", shop.toString(), "move", "2");
-                    for (int id = 0; id < 4; id++) {
-                      processes.kill(id);
-                      processes.start(id);
-                      processes.awaitHealth(() -> false);
-                    }
-                    run("view", shop.toString(), "--timeout=600", "replace", "0");
-                    return null;
-                  });
+              new FutureTask<>(() -> {
+                run("leader", shop.toString(), "move", "2");
+                for (int id = 0; id < 4; id++) {
+                  processes.kill(id);
+                  processes.start(id);
+                  processes.awaitHealth(() -> false);
+                }
+                run("view", shop.toString(), "--timeout=600", "replace", "0");
+                return null;
+              });
           new Thread(changes).start();
           int inserted = 0;
           for (int after = 0; after < 5; after += changes.isDone() ? 1 : 0) {
@@ -113,10 +112,9 @@ class SqlServeTest {
         execute(url, "any", own, "CREATE TABLE t (n int PRIMARY KEY)");
         execute(url, "ann", ann, "INSERT INTO t VALUES (1)");
         Map.of("ann", own, "bob", ann, "any", ann)
-            .forEach(
-                (user, password) ->
-                    assertThatThrownBy(() -> execute(url, user, password, "SELECT 1"))
-                        .hasMessageContaining("password authentication failed"));
+            .forEach((user, password) ->
+                assertThatThrownBy(() -> execute(url, user, password, "SELECT 1"))
+                    .hasMessageContaining("password authentication failed"));
         assertThatThrownBy(() -> execute(url + "?loginTimeout=5", "bob", bob, "SELECT 1"))
             .as("a revoked client")
             .hasMessageNotContaining("password");

@@ -120,15 +120,12 @@ final class Committee {
     List<Standing> reports =
         ask(all, Inquiry::new, needed, Math.min(INQUIRY_NANOS, deadline - System.nanoTime()));
     reports.stream()
-        .filter(
-            one ->
-                reports.stream()
-                        .filter(
-                            other ->
-                                one.turn() == other.turn()
-                                    && one.replicas().equals(other.replicas()))
-                        .count()
-                    > client.faults())
+        .filter(one ->
+            reports.stream()
+                    .filter(other ->
+                        one.turn() == other.turn() && one.replicas().equals(other.replicas()))
+                    .count()
+                > client.faults())
         .forEach(this::learn);
     return reports;
   }

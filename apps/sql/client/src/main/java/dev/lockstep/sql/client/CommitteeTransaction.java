@@ -54,13 +54,10 @@ final class CommitteeTransaction {
      */
     boolean covers(List<SequenceMove> later) {
       return later.stream()
-          .allMatch(
-              each ->
-                  moves.stream()
-                      .anyMatch(
-                          own ->
-                              own.sequence().equals(each.sequence())
-                                  && own.to().equals(each.to())));
+          .allMatch(each ->
+              moves.stream()
+                  .anyMatch(
+                      own -> own.sequence().equals(each.sequence()) && own.to().equals(each.to())));
     }
   }
 
@@ -511,11 +508,10 @@ final class CommitteeTransaction {
           marked++) {
         lease.addShortcut(savepoints.get(marked));
       }
-      lease.addShortcut(
-          (leased, until) -> {
-            open.publish(leased.group(), piece.certificate(), until);
-            return LeasedTransaction.DONE;
-          });
+      lease.addShortcut((leased, until) -> {
+        open.publish(leased.group(), piece.certificate(), until);
+        return LeasedTransaction.DONE;
+      });
     }
     savepoints.subList(marked, savepoints.size()).forEach(lease::addShortcut);
   }

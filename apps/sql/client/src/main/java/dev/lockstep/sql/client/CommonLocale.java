@@ -57,13 +57,12 @@ final class CommonLocale {
             Math.min(until, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STRAGGLERS_MILLIS));
       }
       if (answers.size() == asked.size() || System.nanoTime() - until > 0) {
-        return common.orElseThrow(
-            () ->
-                SqlErrors.exception(
-                    "55000",
-                    enough
-                        + " replicas must run this release with the same locale, but those that agree are "
-                        + byDigest(answers).values().stream().map(Map::keySet).toList()));
+        return common.orElseThrow(() ->
+            SqlErrors.exception(
+                "55000",
+                enough
+                    + " replicas must run this release with the same locale, but those that agree are "
+                    + byDigest(answers).values().stream().map(Map::keySet).toList()));
       }
       LockSupport.parkNanos(PAUSE_NANOS);
     }
@@ -81,14 +80,13 @@ final class CommonLocale {
   private Map<Integer, byte[]> answers() {
     Map<Integer, byte[]> answers = new TreeMap<>();
     Map.copyOf(asked)
-        .forEach(
-            (replica, answer) -> {
-              if (answer.isCompletedExceptionally()) {
-                ask(replica);
-              } else if (answer.isDone() && !answer.isCompletedExceptionally()) {
-                answers.put(replica, answer.join());
-              }
-            });
+        .forEach((replica, answer) -> {
+          if (answer.isCompletedExceptionally()) {
+            ask(replica);
+          } else if (answer.isDone() && !answer.isCompletedExceptionally()) {
+            answers.put(replica, answer.join());
+          }
+        });
     return answers;
   }
 

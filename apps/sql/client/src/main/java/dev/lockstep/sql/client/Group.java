@@ -120,12 +120,11 @@ final class Group {
               return same;
             },
             replies -> replies.get(0));
-    return reply.whenComplete(
-        (value, failure) -> {
-          if (dissent.get()) {
-            onDissent.run();
-          }
-        });
+    return reply.whenComplete((value, failure) -> {
+      if (dissent.get()) {
+        onDissent.run();
+      }
+    });
   }
 
   /**

@@ -148,11 +148,10 @@ final class Notifications {
   private @Nullable Notification nextOrNull() {
     List<Notification> offered =
         heard.values().stream()
-            .filter(
-                each ->
-                    each.after() >= 0
-                        && each.after() <= delivered
-                        && delivered - each.after() < each.notifications().size())
+            .filter(each ->
+                each.after() >= 0
+                    && each.after() <= delivered
+                    && delivered - each.after() < each.notifications().size())
             .map(each -> each.notifications().get((int) (delivered - each.after())))
             .toList();
     return offered.stream()

@@ -137,12 +137,11 @@ final class ReplicatedSqlClient implements SqlClient {
   }
 
   private static ScheduledExecutorService thread(String name) {
-    return Executors.newSingleThreadScheduledExecutor(
-        task -> {
-          Thread thread = new Thread(task, name);
-          thread.setDaemon(true);
-          return thread;
-        });
+    return Executors.newSingleThreadScheduledExecutor(task -> {
+      Thread thread = new Thread(task, name);
+      thread.setDaemon(true);
+      return thread;
+    });
   }
 
   SqlClientSettings settings() {
@@ -196,23 +195,22 @@ final class ReplicatedSqlClient implements SqlClient {
     if (closed || now - last < VERIFY_PAUSE_NANOS || !verifiedNanos.compareAndSet(last, now)) {
       return;
     }
-    background.execute(
-        () -> {
-          try {
-            SqlVerification found = verify(allows(Need.WRITE));
-            LOG.warn(
-                "{}, so all databases were compared: {}",
-                what,
-                found.isEqual()
-                    ? "they are equal. Unless the statement may have several results, a replica"
-                        + " lies; look for who has access to it"
-                    : found);
-          } catch (SQLException e) {
-            if (!closed) {
-              LOG.warn("{}, but the databases cannot be compared", what, e);
-            }
-          }
-        });
+    background.execute(() -> {
+      try {
+        SqlVerification found = verify(allows(Need.WRITE));
+        LOG.warn(
+            "{}, so all databases were compared: {}",
+            what,
+            found.isEqual()
+                ? "they are equal. Unless the statement may have several results, a replica"
+                    + " lies; look for who has access to it"
+                : found);
+      } catch (SQLException e) {
+        if (!closed) {
+          LOG.warn("{}, but the databases cannot be compared", what, e);
+        }
+      }
+    });
   }
 
   /** Whether the group begins a transaction in a schema within so many milliseconds. */

@@ -141,10 +141,8 @@ final class SessionLinks implements AutoCloseable {
         ? configured.stream().filter(each -> each.replica() == member.replica())
         : contacts
             .of(List.of(member.replica()))
-            .map(
-                each ->
-                    new Endpoint(
-                        each.id(), each.host(), each.peerPort() + SessionMessage.PORT_OFFSET));
+            .map(each ->
+                new Endpoint(each.id(), each.host(), each.peerPort() + SessionMessage.PORT_OFFSET));
   }
 
   private final class Events implements LinkHandler {
@@ -256,15 +254,14 @@ final class SessionLinks implements AutoCloseable {
   }
 
   private void sendEncoded(List<Integer> replicas, List<byte[]> encoded) {
-    loop.execute(
-        () -> {
-          for (int replica : replicas) {
-            for (byte[] bytes : encoded) {
-              links.send(replica, bytes);
-            }
-          }
-          links.flush();
-        });
+    loop.execute(() -> {
+      for (int replica : replicas) {
+        for (byte[] bytes : encoded) {
+          links.send(replica, bytes);
+        }
+      }
+      links.flush();
+    });
   }
 
   @Override

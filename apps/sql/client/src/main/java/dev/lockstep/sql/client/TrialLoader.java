@@ -54,11 +54,10 @@ final class TrialLoader {
         throw SqlErrors.exception("57014", "interrupted while checkpoints were loaded");
       }
     }
-    running.forEach(
-        replica ->
-            results.put(
-                replica,
-                new TrialLoad(TrialLoad.Status.NOT_TRIED, "it takes far longer than the others")));
+    running.forEach(replica ->
+        results.put(
+            replica,
+            new TrialLoad(TrialLoad.Status.NOT_TRIED, "it takes far longer than the others")));
     return results;
   }
 

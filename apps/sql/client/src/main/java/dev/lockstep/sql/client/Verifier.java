@@ -108,17 +108,16 @@ final class Verifier implements SessionLinks.DigestListener {
     List<Integer> agreeing = new ArrayList<>();
     Map<Integer, List<String>> differing = new TreeMap<>();
     Map<Integer, byte[]> signatures = new TreeMap<>();
-    digests.forEach(
-        (replica, digest) -> {
-          if (digest.report().equals(agreed)) {
-            agreeing.add(replica);
-            signatures.put(replica, digest.signature());
-          } else {
-            differing.put(
-                replica,
-                agreed == null ? differenceFromAny(digests, digest) : difference(agreed, digest));
-          }
-        });
+    digests.forEach((replica, digest) -> {
+      if (digest.report().equals(agreed)) {
+        agreeing.add(replica);
+        signatures.put(replica, digest.signature());
+      } else {
+        differing.put(
+            replica,
+            agreed == null ? differenceFromAny(digests, digest) : difference(agreed, digest));
+      }
+    });
     List<Integer> silent =
         client.all().stream().filter(replica -> !digests.containsKey(replica)).toList();
     boolean repairing = repair && agreed != null && !differing.isEmpty();

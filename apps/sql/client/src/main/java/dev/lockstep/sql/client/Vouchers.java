@@ -49,10 +49,8 @@ final class Vouchers {
   /** Whether a correct replica could not do the steps because of another transaction. */
   boolean metConflict(int attempt) {
     return heard.values().stream()
-            .filter(
-                each ->
-                    each.attempt() == attempt
-                        && Arrays.equals(each.digest(), SqlVoucher.abstention()))
+            .filter(each ->
+                each.attempt() == attempt && Arrays.equals(each.digest(), SqlVoucher.abstention()))
             .count()
         > client.faults();
   }
@@ -75,14 +73,13 @@ final class Vouchers {
 
   private Map<ByteBuffer, List<Integer>> byDigest(int attempt) {
     Map<ByteBuffer, List<Integer>> replicas = new HashMap<>();
-    heard.forEach(
-        (replica, each) -> {
-          if (each.attempt() == attempt) {
-            replicas
-                .computeIfAbsent(ByteBuffer.wrap(each.digest()), any -> new ArrayList<>())
-                .add(replica);
-          }
-        });
+    heard.forEach((replica, each) -> {
+      if (each.attempt() == attempt) {
+        replicas
+            .computeIfAbsent(ByteBuffer.wrap(each.digest()), any -> new ArrayList<>())
+            .add(replica);
+      }
+    });
     return replicas;
   }
 

@@ -259,9 +259,8 @@ public sealed interface SqlCommand {
     } else if (this instanceof Migrate migrate) {
       writeSignatures(out.u8(34).bytes(migrate.locale.digest), migrate.locale.signatures);
       out.i32(migrate.replacements.size());
-      migrate.replacements.forEach(
-          (name, statements) ->
-              MessageCodec.writeList(out.text(name), statements, ByteWriter::text));
+      migrate.replacements.forEach((name, statements) ->
+          MessageCodec.writeList(out.text(name), statements, ByteWriter::text));
     } else if (this instanceof MoveSequences move) {
       SequenceMove.write(out.u8(47), move.moves);
     } else if (this instanceof AskDrawn) {

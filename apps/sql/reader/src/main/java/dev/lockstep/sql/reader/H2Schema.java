@@ -68,10 +68,8 @@ final class H2Schema {
             .toList();
     relations = objects(schema -> schema.getAllTablesAndViews(null));
     words.keepApart(schemas.stream().map(Schema::getName).toList());
-    schemas.forEach(
-        schema ->
-            words.keepApart(
-                schema.getAllTablesAndViews(null).stream().map(Table::getName).toList()));
+    schemas.forEach(schema ->
+        words.keepApart(schema.getAllTablesAndViews(null).stream().map(Table::getName).toList()));
     relations.forEach(
         table -> words.keepApart(Stream.of(table.getColumns()).map(Column::getName).toList()));
   }
@@ -93,9 +91,8 @@ final class H2Schema {
 
   private <T extends SchemaObject> List<T> objects(Function<Schema, Collection<T>> ofSchema) {
     return schemas.stream()
-        .flatMap(
-            schema ->
-                ofSchema.apply(schema).stream().sorted(Comparator.comparing(SchemaObject::getName)))
+        .flatMap(schema ->
+            ofSchema.apply(schema).stream().sorted(Comparator.comparing(SchemaObject::getName)))
         .toList();
   }
 
@@ -139,19 +136,16 @@ final class H2Schema {
   private void translate() {
     schemas.stream()
         .filter(each -> !each.getName().equals("PUBLIC"))
-        .forEach(
-            each ->
-                add(
-                    "schema " + words.stored(each.getName()),
-                    List.of("CREATE SCHEMA " + words.quoted(each.getName()))));
+        .forEach(each ->
+            add(
+                "schema " + words.stored(each.getName()),
+                List.of("CREATE SCHEMA " + words.quoted(each.getName()))));
     sequences()
-        .forEach(
-            each ->
-                add(
-                    "sequence",
-                    each,
-                    new ArrayList<>(
-                        List.of("CREATE SEQUENCE " + name(each) + " " + options(each)))));
+        .forEach(each ->
+            add(
+                "sequence",
+                each,
+                new ArrayList<>(List.of("CREATE SEQUENCE " + name(each) + " " + options(each)))));
     objects(Schema::getAllDomains).stream()
         .sorted(Comparator.comparingInt(H2Schema::depth))
         .forEach(this::domain);
@@ -265,12 +259,11 @@ final class H2Schema {
     String body =
         stored.stream()
             .filter(column -> column.getEffectiveOnUpdateExpression() != null)
-            .map(
-                column ->
-                    "IF NEW.%1$s IS NOT DISTINCT FROM OLD.%1$s THEN NEW.%1$s := %2$s; END IF; "
-                        .formatted(
-                            words.quoted(column.getName()),
-                            words.expression(column.getEffectiveOnUpdateExpression())))
+            .map(column ->
+                "IF NEW.%1$s IS NOT DISTINCT FROM OLD.%1$s THEN NEW.%1$s := %2$s; END IF; "
+                    .formatted(
+                        words.quoted(column.getName()),
+                        words.expression(column.getEffectiveOnUpdateExpression())))
             .collect(Collectors.joining());
     if (!body.isEmpty()) {
       String function = words.quoted(table.getSchema().getName(), table.getName() + "_ON_UPDATE");
@@ -362,10 +355,9 @@ final class H2Schema {
 
   private String list(IndexColumn[] columns, boolean isSorted) {
     return Stream.of(columns)
-        .map(
-            each ->
-                words.quoted(each.column.getName())
-                    + (isSorted && (each.sortType & SortOrder.DESCENDING) != 0 ? " DESC" : ""))
+        .map(each ->
+            words.quoted(each.column.getName())
+                + (isSorted && (each.sortType & SortOrder.DESCENDING) != 0 ? " DESC" : ""))
         .collect(Collectors.joining(", ", "(", ")"));
   }
 
@@ -441,16 +433,15 @@ final class H2Schema {
     for (Table table : tables()) {
       Stream.of(table.getColumns())
           .filter(column -> column.getSequence() != null)
-          .forEach(
-              column ->
-                  positions.add(
-                      new Position(
-                          name(table),
-                          Optional.of(words.stored(column.getName())),
-                          state.apply(
-                              new String[] {
-                                table.getSchema().getName(), table.getName(), column.getName()
-                              }))));
+          .forEach(column ->
+              positions.add(
+                  new Position(
+                      name(table),
+                      Optional.of(words.stored(column.getName())),
+                      state.apply(
+                          new String[] {
+                            table.getSchema().getName(), table.getName(), column.getName()
+                          }))));
     }
     return positions;
   }
@@ -469,10 +460,9 @@ final class H2Schema {
         words.stored(table.getSchema().getName()),
         words.stored(table.getName()),
         columns.stream()
-            .map(
-                each ->
-                    new EarlierDatabase.Column(
-                        words.stored(each.getName()), H2Types.isBinary(each.getType())))
+            .map(each ->
+                new EarlierDatabase.Column(
+                    words.stored(each.getName()), H2Types.isBinary(each.getType())))
             .toList(),
         consumer -> {
           try (Connection connection = engine.connect();

@@ -94,16 +94,15 @@ final class H2Types {
               "",
               ((ExtTypeInfoRow) type.getExtTypeInfo())
                   .getFields().stream()
-                      .map(
-                          field ->
-                              words.quoted(field.getKey())
-                                  + " "
-                                  + of(
-                                      field.getValue(),
-                                      schema,
-                                      name + "_" + field.getKey(),
-                                      words,
-                                      statements))
+                      .map(field ->
+                          words.quoted(field.getKey())
+                              + " "
+                              + of(
+                                  field.getValue(),
+                                  schema,
+                                  name + "_" + field.getKey(),
+                                  words,
+                                  statements))
                       .toList(),
               statements);
       default ->

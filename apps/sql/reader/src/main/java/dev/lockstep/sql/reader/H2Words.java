@@ -40,10 +40,11 @@ final class H2Words {
   private static final Set<String> SAME =
       Set.of(
           """
-      IN AND OR NOT CAST EXISTS ANY ALL ROW OVER VARYING CHARACTER NUMERIC DECIMAL TIME TIMESTAMP ABS MOD FLOOR
-      CEIL CEILING SIGN ROUND SQRT POWER UPPER LOWER CHAR_LENGTH OCTET_LENGTH TRIM LTRIM RTRIM SUBSTRING REPLACE
-      REPEAT LPAD RPAD LEFT RIGHT CONCAT CONCAT_WS COALESCE NULLIF COUNT SUM MIN MAX AVG CARDINALITY ROW_NUMBER RANK
-      DENSE_RANK CURRENT_TIMESTAMP CURRENT_TIME LOCALTIMESTAMP LOCALTIME RANDOM GEN_RANDOM_UUID"""
+          IN AND OR NOT CAST EXISTS ANY ALL ROW OVER VARYING CHARACTER NUMERIC DECIMAL TIME TIMESTAMP ABS MOD FLOOR
+          CEIL CEILING SIGN ROUND SQRT POWER UPPER LOWER CHAR_LENGTH OCTET_LENGTH TRIM LTRIM RTRIM SUBSTRING REPLACE
+          REPEAT LPAD RPAD LEFT RIGHT CONCAT CONCAT_WS COALESCE NULLIF COUNT SUM MIN MAX AVG CARDINALITY ROW_NUMBER RANK
+          DENSE_RANK CURRENT_TIMESTAMP CURRENT_TIME LOCALTIMESTAMP LOCALTIME RANDOM GEN_RANDOM_UUID\
+          """
               .split("\\s+"));
 
   private static final Map<String, String> RENAMED =
@@ -141,11 +142,10 @@ final class H2Words {
         ? inner
         : ESCAPE
             .matcher(inner)
-            .replaceAll(
-                escape -> {
-                  String digits = escape.group(1) != null ? escape.group(1) : escape.group(2);
-                  return Matcher.quoteReplacement(
-                      digits == null ? "\\" : Character.toString(Integer.parseInt(digits, 16)));
-                });
+            .replaceAll(escape -> {
+              String digits = escape.group(1) != null ? escape.group(1) : escape.group(2);
+              return Matcher.quoteReplacement(
+                  digits == null ? "\\" : Character.toString(Integer.parseInt(digits, 16)));
+            });
   }
 }

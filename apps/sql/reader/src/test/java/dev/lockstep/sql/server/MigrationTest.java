@@ -214,39 +214,39 @@ class MigrationTest {
   void everyTypeWithAnEqualKeepsItsValues() throws Exception {
     List<String[]> cases =
         """
-    BOOLEAN | TRUE | true
-    TINYINT | -128 | -128
-    SMALLINT | 5 | 5
-    BIGINT | -9223372036854775808 | -9223372036854775808
-    NUMERIC(30, 10) | 0.0000001 | 0.0000001000
-    NUMERIC | 12 | 12
-    DECFLOAT | 'NaN' | NaN
-    DECFLOAT | 1.5E+20 | 150000000000000000000
-    REAL | 0.1 | 0.1
-    DOUBLE PRECISION | '-Infinity' | -Infinity
-    DOUBLE PRECISION | 2E-300 | 2e-300
-    CHAR(4) | 'a' | a
-    VARCHAR(9) | 'ä\\''"' | ä\\'"
-    VARCHAR | '' || CHAR(120) | x
-    CLOB | 'text' | text
-    BINARY(2) | X'00ff' | \\x00ff
-    BLOB | X'00ff' | \\x00ff
-    JAVA_OBJECT | X'00ff' | \\x00ff
-    DATE | '-0043-03-15' | 0044-03-15 BC
-    TIME(3) | '10:00:00.120' | 10:00:00.12
-    TIME WITH TIME ZONE | '10:00:00+05:30' | 10:00:00+05:30
-    TIMESTAMP(9) | '1500-01-01 10:00:00.123456' | 1500-01-01 10:00:00.123456
-    TIMESTAMP WITH TIME ZONE | '2020-01-01 10:00:00+02' | 2020-01-01 08:00:00+00
-    INTERVAL DAY TO SECOND | INTERVAL '-1 02:03:04.5' DAY TO SECOND | -1 days -02:03:04.5
-    INTERVAL HOUR(3) | INTERVAL '100' HOUR | 100:00:00
-    INTERVAL MONTH | INTERVAL '13' MONTH | 1 year 1 mon
-    JSON | JSON '{"a":[1,"b"]}' | {"a":[1,"b"]}
-    UUID | '123e4567-e89b-12d3-a456-426614174000' | 123e4567-e89b-12d3-a456-426614174000
-    ENUM('z', 'a') | 'a' | a
-    ROW(a INT, b VARCHAR(9)) | ROW(1, 'x, y') | (1,"x, y")
-    VARCHAR(9) ARRAY | ARRAY['a b', NULL, 'NULL'] | {"a b",NULL,"NULL"}
-    INT ARRAY ARRAY | ARRAY[ARRAY[1, NULL], ARRAY[2, 3]] | {{1,NULL},{2,3}}
-    """
+        BOOLEAN | TRUE | true
+        TINYINT | -128 | -128
+        SMALLINT | 5 | 5
+        BIGINT | -9223372036854775808 | -9223372036854775808
+        NUMERIC(30, 10) | 0.0000001 | 0.0000001000
+        NUMERIC | 12 | 12
+        DECFLOAT | 'NaN' | NaN
+        DECFLOAT | 1.5E+20 | 150000000000000000000
+        REAL | 0.1 | 0.1
+        DOUBLE PRECISION | '-Infinity' | -Infinity
+        DOUBLE PRECISION | 2E-300 | 2e-300
+        CHAR(4) | 'a' | a
+        VARCHAR(9) | 'ä\\''"' | ä\\'"
+        VARCHAR | '' || CHAR(120) | x
+        CLOB | 'text' | text
+        BINARY(2) | X'00ff' | \\x00ff
+        BLOB | X'00ff' | \\x00ff
+        JAVA_OBJECT | X'00ff' | \\x00ff
+        DATE | '-0043-03-15' | 0044-03-15 BC
+        TIME(3) | '10:00:00.120' | 10:00:00.12
+        TIME WITH TIME ZONE | '10:00:00+05:30' | 10:00:00+05:30
+        TIMESTAMP(9) | '1500-01-01 10:00:00.123456' | 1500-01-01 10:00:00.123456
+        TIMESTAMP WITH TIME ZONE | '2020-01-01 10:00:00+02' | 2020-01-01 08:00:00+00
+        INTERVAL DAY TO SECOND | INTERVAL '-1 02:03:04.5' DAY TO SECOND | -1 days -02:03:04.5
+        INTERVAL HOUR(3) | INTERVAL '100' HOUR | 100:00:00
+        INTERVAL MONTH | INTERVAL '13' MONTH | 1 year 1 mon
+        JSON | JSON '{"a":[1,"b"]}' | {"a":[1,"b"]}
+        UUID | '123e4567-e89b-12d3-a456-426614174000' | 123e4567-e89b-12d3-a456-426614174000
+        ENUM('z', 'a') | 'a' | a
+        ROW(a INT, b VARCHAR(9)) | ROW(1, 'x, y') | (1,"x, y")
+        VARCHAR(9) ARRAY | ARRAY['a b', NULL, 'NULL'] | {"a b",NULL,"NULL"}
+        INT ARRAY ARRAY | ARRAY[ARRAY[1, NULL], ARRAY[2, 3]] | {{1,NULL},{2,3}}
+        """
             .lines()
             .map(line -> line.split(" \\| "))
             .toList();
@@ -381,11 +381,11 @@ class MigrationTest {
       quoteCharacter = '`',
       textBlock =
           """
-    c3efe50e/stale-locks | true | select s.id from seat s left join concert c on c.id = s.concert where c.id is null order by 1 | [[1], [2]]
-    c3efe50e/default-time | false | select audited from account | [[[2020-01-01,2023-11-14)]]
-    c3efe50e/enum-hash | false | select id from sale order by id | [[11], [12], [13], [14], [15], [16]]
-    f31d5d4a/unreadable-xml | false | select id, strpos(body::text, chr(11)) > 0 from message order by id | [[1, true], [2, false]]
-    """)
+          c3efe50e/stale-locks | true | select s.id from seat s left join concert c on c.id = s.concert where c.id is null order by 1 | [[1], [2]]
+          c3efe50e/default-time | false | select audited from account | [[[2020-01-01,2023-11-14)]]
+          c3efe50e/enum-hash | false | select id from sale order by id | [[11], [12], [13], [14], [15], [16]]
+          f31d5d4a/unreadable-xml | false | select id, strpos(body::text, chr(11)) > 0 from message order by id | [[1, true], [2, false]]
+          """)
   void whatLaterRulesRefuseIsKept(String name, boolean wasH2, String query, String expected)
       throws Exception {
     start(wasH2);

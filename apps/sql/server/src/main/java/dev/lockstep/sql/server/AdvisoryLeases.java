@@ -132,12 +132,11 @@ final class AdvisoryLeases {
 
   void writeShared(ByteWriter out) {
     out.i32(shared.size());
-    shared.forEach(
-        each ->
-            out.i64(each.getKey())
-                .client(each.getValue().client)
-                .i64(each.getValue().holder)
-                .i64(each.getValue().untilMicros));
+    shared.forEach(each ->
+        out.i64(each.getKey())
+            .client(each.getValue().client)
+            .i64(each.getValue().holder)
+            .i64(each.getValue().untilMicros));
   }
 
   void readShared(ByteReader in) throws RefusedException {
@@ -154,13 +153,12 @@ final class AdvisoryLeases {
 
   void write(ByteWriter out) {
     out.i32(byKey.size());
-    byKey.forEach(
-        (key, lease) ->
-            out.i64(key)
-                .i64(lease.client.getMostSignificantBits())
-                .i64(lease.client.getLeastSignificantBits())
-                .i64(lease.holder)
-                .i64(lease.untilMicros));
+    byKey.forEach((key, lease) ->
+        out.i64(key)
+            .i64(lease.client.getMostSignificantBits())
+            .i64(lease.client.getLeastSignificantBits())
+            .i64(lease.holder)
+            .i64(lease.untilMicros));
   }
 
   void read(ByteReader in) throws RefusedException {

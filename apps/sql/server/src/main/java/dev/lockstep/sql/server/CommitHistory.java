@@ -127,10 +127,9 @@ final class CommitHistory {
   synchronized boolean isOutdated(Collection<String> tables, long snapshot) {
     return hasDefinitionSince(snapshot)
         || serialized.entrySet().stream()
-            .anyMatch(
-                each ->
-                    each.getValue() > snapshot
-                        && (tables.contains(each.getKey()) || tables.contains(Notes.ALL_TABLES)));
+            .anyMatch(each ->
+                each.getValue() > snapshot
+                    && (tables.contains(each.getKey()) || tables.contains(Notes.ALL_TABLES)));
   }
 
   /**
@@ -161,12 +160,11 @@ final class CommitHistory {
     out.i32(locks.size());
     locks.entrySet().stream()
         .sorted(Map.Entry.comparingByKey(ORDER))
-        .forEach(
-            each ->
-                out.text(each.getKey().table())
-                    .i64(each.getKey().key())
-                    .u8(each.getKey().mode().ordinal())
-                    .i64(each.getValue()));
+        .forEach(each ->
+            out.text(each.getKey().table())
+                .i64(each.getKey().key())
+                .u8(each.getKey().mode().ordinal())
+                .i64(each.getValue()));
     any.write(out);
     out.i32(serialized.size());
     serialized.forEach((table, version) -> out.text(table).i64(version));

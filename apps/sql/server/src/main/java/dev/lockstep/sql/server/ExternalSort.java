@@ -93,11 +93,10 @@ final class ExternalSort implements Closeable {
         new DataOutputStream(
             new CheckedOutputStream(
                 new BufferedOutputStream(Channels.newOutputStream(file)), checksum));
-    source.writeTo(
-        row -> {
-          out.writeInt(row.length);
-          out.write(row);
-        });
+    source.writeTo(row -> {
+      out.writeInt(row.length);
+      out.write(row);
+    });
     out.writeInt(END);
     out.writeLong(checksum.getValue());
     out.flush();

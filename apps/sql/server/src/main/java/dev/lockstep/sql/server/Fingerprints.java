@@ -96,17 +96,16 @@ final class Fingerprints {
   synchronized void compare(List<byte[]> answers, int faults) {
     List<Map<Key, Long>> peers = answers.stream().map(Fingerprints::decode).toList();
     all()
-        .forEach(
-            (key, own) -> {
-              List<Long> theirs =
-                  peers.stream().map(each -> each.get(key)).filter(Objects::nonNull).toList();
-              int equal = Collections.frequency(theirs, own);
-              if (theirs.size() - equal > faults) {
-                differed = Math.max(differed, key.position);
-              } else if (key.whole && equal > faults) {
-                agreed = Math.max(agreed, key.position);
-              }
-            });
+        .forEach((key, own) -> {
+          List<Long> theirs =
+              peers.stream().map(each -> each.get(key)).filter(Objects::nonNull).toList();
+          int equal = Collections.frequency(theirs, own);
+          if (theirs.size() - equal > faults) {
+            differed = Math.max(differed, key.position);
+          } else if (key.whole && equal > faults) {
+            agreed = Math.max(agreed, key.position);
+          }
+        });
   }
 
   private static Map<Key, Long> decode(byte[] answer) {
@@ -127,9 +126,8 @@ final class Fingerprints {
             mayAsk.getAsBoolean()
                 ? host.peers().stream()
                     .filter(members.keys()::containsKey)
-                    .map(
-                        peer ->
-                            host.askPeer(peer, new byte[0]).exceptionally(silent -> new byte[0]))
+                    .map(peer ->
+                        host.askPeer(peer, new byte[0]).exceptionally(silent -> new byte[0]))
                     .toList()
                 : List.of();
         Thread.sleep(PERIOD_MILLIS);

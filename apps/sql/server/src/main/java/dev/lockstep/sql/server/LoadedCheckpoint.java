@@ -79,15 +79,14 @@ final class LoadedCheckpoint implements AutoCloseable {
   synchronized void beginIfNew(long position, Supplier<Snapshot> first) {
     if (!isBegun) {
       isBegun = true;
-      quietly(
-          () -> {
-            try (Snapshot snapshot = first.get();
-                OutputStream copy = Files.newOutputStream(incoming())) {
-              snapshot.writeTo(copy);
-            }
-            continueAt(position);
-            keep(incoming(), position);
-          });
+      quietly(() -> {
+        try (Snapshot snapshot = first.get();
+            OutputStream copy = Files.newOutputStream(incoming())) {
+          snapshot.writeTo(copy);
+        }
+        continueAt(position);
+        keep(incoming(), position);
+      });
     }
   }
 
@@ -96,26 +95,24 @@ final class LoadedCheckpoint implements AutoCloseable {
   }
 
   synchronized void add(Base.Executed command, Members members) {
-    quietly(
-        () -> {
-          ByteWriter encoded = new ByteWriter();
-          members.write(encoded);
-          byte[] bytes = encoded.toByteArray();
-          out.writeShort(bytes.length);
-          out.write(bytes);
-          Base.writeLog(out, List.of(command));
-        });
+    quietly(() -> {
+      ByteWriter encoded = new ByteWriter();
+      members.write(encoded);
+      byte[] bytes = encoded.toByteArray();
+      out.writeShort(bytes.length);
+      out.write(bytes);
+      Base.writeLog(out, List.of(command));
+    });
   }
 
   /** Makes the commands durable for a checkpoint, and returns whether that should be tried. */
   synchronized boolean onCheckpoint() {
-    quietly(
-        () -> {
-          out.flush();
-          if (file != null) {
-            file.getFD().sync();
-          }
-        });
+    quietly(() -> {
+      out.flush();
+      if (file != null) {
+        file.getFD().sync();
+      }
+    });
     return out.size() > Math.min(1 << 30, Math.max(trialBytesMin, checkpointBytes));
   }
 
@@ -192,12 +189,11 @@ final class LoadedCheckpoint implements AutoCloseable {
         quietly(() -> continueAt(into.state().commands));
         return false;
       }
-      quietly(
-          () -> {
-            Path copy = in.finish();
-            continueAt(into.state().commands);
-            keep(copy, into.state().commands);
-          });
+      quietly(() -> {
+        Path copy = in.finish();
+        continueAt(into.state().commands);
+        keep(copy, into.state().commands);
+      });
       return true;
     }
   }

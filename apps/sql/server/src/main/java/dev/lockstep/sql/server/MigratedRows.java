@@ -108,16 +108,15 @@ final class MigratedRows {
   private static byte[] bytesOf(String text) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     text.codePoints()
-        .forEach(
-            point ->
-                bytes.writeBytes(
-                    Character.getType(point) == Character.SURROGATE
-                        ? new byte[] {
-                          (byte) 0xED,
-                          (byte) (0x80 | (point >> 6 & 0x3F)),
-                          (byte) (0x80 | (point & 0x3F))
-                        }
-                        : Character.toString(point).getBytes(StandardCharsets.UTF_8)));
+        .forEach(point ->
+            bytes.writeBytes(
+                Character.getType(point) == Character.SURROGATE
+                    ? new byte[] {
+                      (byte) 0xED,
+                      (byte) (0x80 | (point >> 6 & 0x3F)),
+                      (byte) (0x80 | (point & 0x3F))
+                    }
+                    : Character.toString(point).getBytes(StandardCharsets.UTF_8)));
     return bytes.toByteArray();
   }
 
@@ -157,9 +156,8 @@ final class MigratedRows {
     return made == null
         ? Optional.of("its replacement must make it, because no row is left behind")
         : table.columns().stream()
-            .filter(
-                column ->
-                    made.columns().stream().noneMatch(each -> each.name().equals(column.name())))
+            .filter(column ->
+                made.columns().stream().noneMatch(each -> each.name().equals(column.name())))
             .map(column -> "its replacement lacks the column " + column.name())
             .findFirst();
   }
@@ -210,10 +208,8 @@ final class MigratedRows {
       throws SQLException {
     List<TableInfo.Column> columns =
         table.columns().stream()
-            .map(
-                each ->
-                    new TableInfo.Column(
-                        each.name(), each.typeName(), null, false, false, false, true))
+            .map(each ->
+                new TableInfo.Column(each.name(), each.typeName(), null, false, false, false, true))
             .toList();
     Sums after = new Sums(columns.size());
     reader.forEachRow(new TableInfo(table.schema(), table.name(), columns, List.of()), after::add);

@@ -62,9 +62,8 @@ final class MigrationLoad {
     replacements.keySet().stream()
         .filter(
             name -> contents.translations().stream().noneMatch(each -> each.name().equals(name)))
-        .forEach(
-            name ->
-                reasons.add(name + ": it has a replacement, but the database has no such object"));
+        .forEach(name ->
+            reasons.add(name + ": it has a replacement, but the database has no such object"));
     try {
       SchemaChanges changes = new SchemaChanges(database, state);
       changes.makeAgain();

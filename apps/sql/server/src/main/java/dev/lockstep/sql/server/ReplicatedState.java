@@ -158,12 +158,11 @@ final class ReplicatedState {
     members.write(out);
     out.i64(version).i64(commands).i64(changedMicros).bytes(locale).flag(hasPostgresDefaults);
     out.i64(epoch).i32(suspicions.size());
-    suspicions.forEach(
-        (client, of) ->
-            out.i64(client.getMostSignificantBits())
-                .i64(client.getLeastSignificantBits())
-                .i32(of.count)
-                .i64(of.lastMicros));
+    suspicions.forEach((client, of) ->
+        out.i64(client.getMostSignificantBits())
+            .i64(client.getLeastSignificantBits())
+            .i32(of.count)
+            .i64(of.lastMicros));
     out.i32(benched.size());
     benched.forEach(out::i32);
     out.i64(benchings).i64(notified).i32(definitions.size());

@@ -77,13 +77,12 @@ final class SequenceUse {
     List<SequenceMove> moves = new ArrayList<>();
     changes
         .sequences()
-        .forEach(
-            (name, to) ->
-                moves.add(
-                    new SequenceMove(
-                        name,
-                        place(Objects.requireNonNull(changes.sequencesBefore().get(name))),
-                        place(to))));
+        .forEach((name, to) ->
+            moves.add(
+                new SequenceMove(
+                    name,
+                    place(Objects.requireNonNull(changes.sequencesBefore().get(name))),
+                    place(to))));
     changes.sequences().clear();
     changes.sequencesBefore().clear();
     return moves;

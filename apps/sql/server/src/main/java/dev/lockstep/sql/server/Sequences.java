@@ -208,33 +208,28 @@ final class Sequences {
     states.keySet().retainAll(now.keySet());
     taken.keySet().retainAll(now.keySet());
     generations.keySet().retainAll(now.keySet());
-    now.forEach(
-        (name, state) -> {
-          SequenceState before = states.put(name, state);
-          if (before == null || !before.continuesLike(state)) {
-            // Neither another name nor other limits raise a sequence.
-            boolean staysHeld =
-                held.entrySet().stream()
-                    .filter(
-                        old ->
-                            before == null
-                                ? !now.containsKey(old.getKey())
-                                : old.getKey().equals(name))
-                    .anyMatch(old -> Objects.equals(old.getValue().next(), state.next()));
-            generations.put(name, staysHeld ? position : floor + position);
-          }
-        });
+    now.forEach((name, state) -> {
+      SequenceState before = states.put(name, state);
+      if (before == null || !before.continuesLike(state)) {
+        // Neither another name nor other limits raise a sequence.
+        boolean staysHeld =
+            held.entrySet().stream()
+                .filter(old ->
+                    before == null ? !now.containsKey(old.getKey()) : old.getKey().equals(name))
+                .anyMatch(old -> Objects.equals(old.getValue().next(), state.next()));
+        generations.put(name, staysHeld ? position : floor + position);
+      }
+    });
   }
 
   /** The last values of the sequences that have moved since a {@link #copy}. */
   Drawn drawnSince(Sequences earlier) {
     Map<String, Long> values = new TreeMap<>();
-    states.forEach(
-        (name, state) -> {
-          if (state.called() && !state.equals(earlier.states.get(name))) {
-            values.put(name, state.value());
-          }
-        });
+    states.forEach((name, state) -> {
+      if (state.called() && !state.equals(earlier.states.get(name))) {
+        values.put(name, state.value());
+      }
+    });
     return new Drawn(values, values.containsKey(lastTaken) ? lastTaken : "");
   }
 
@@ -264,11 +259,10 @@ final class Sequences {
     states.keySet().retainAll(earlier.states.keySet());
     generations.keySet().retainAll(earlier.states.keySet());
     generations.putAll(earlier.generations);
-    earlier.states.forEach(
-        (name, then) -> {
-          SequenceState drawn = now.sequenceOf(source(name)) != null ? now.state(name) : then;
-          states.put(name, then.at(drawn.value(), drawn.called()).equals(drawn) ? drawn : then);
-        });
+    earlier.states.forEach((name, then) -> {
+      SequenceState drawn = now.sequenceOf(source(name)) != null ? now.state(name) : then;
+      states.put(name, then.at(drawn.value(), drawn.called()).equals(drawn) ? drawn : then);
+    });
   }
 
   void write(ByteWriter out) {

@@ -41,10 +41,8 @@ final class SessionRights {
     }
     Grants grants =
         AccessPolicy.of(view)
-            .map(
-                policy ->
-                    policy.grants(
-                        connection.client(), connection.claimsOrNull(), revoked::contains))
+            .map(policy ->
+                policy.grants(connection.client(), connection.claimsOrNull(), revoked::contains))
             .orElse(null);
     Verdict verdict =
         new Verdict(

@@ -195,13 +195,12 @@ final class SqlEndpoint implements ClientListener.Handler {
     try {
       connection
           .loop()
-          .execute(
-              () -> {
-                if (rights.of(connection).mayRead()) {
-                  connection.send(bytes);
-                  connection.flush();
-                }
-              });
+          .execute(() -> {
+            if (rights.of(connection).mayRead()) {
+              connection.send(bytes);
+              connection.flush();
+            }
+          });
     } catch (RejectedExecutionException e) {
       LOG.debug("the replica is ending, and its connections have ended", e);
     }

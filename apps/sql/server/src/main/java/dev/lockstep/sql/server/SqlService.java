@@ -321,12 +321,11 @@ public final class SqlService
   /** Lets it compare fingerprints with its peers and make trial loads. Call it before the start. */
   void hostOn(ServiceHost host) {
     keepIn(host::directory, TRIAL_BYTES_MIN);
-    host.runInBackground(
-        () -> {
-          openTrials();
+    host.runInBackground(() -> {
+      openTrials();
 
-          verification.fingerprints().watch(host, speculation::isVerified, () -> members);
-        });
+      verification.fingerprints().watch(host, speculation::isVerified, () -> members);
+    });
   }
 
   /** Gives it a folder. */

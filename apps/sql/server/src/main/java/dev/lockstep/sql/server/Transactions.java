@@ -121,9 +121,8 @@ final class Transactions {
         verification
             .falseEndorsers(context.client(), certificate, context.instance(), state.members)
             .findFirst()
-            .ifPresent(
-                replica ->
-                    mastership.replace(replica, context.client(), context.timestampMicros()));
+            .ifPresent(replica ->
+                mastership.replace(replica, context.client(), context.timestampMicros()));
         return Publication.PASSED;
       }
       Publication publication = new Publication(speculation, command, lease != null);

@@ -155,26 +155,25 @@ public final class Verification implements AutoCloseable {
     synchronized (this) {
       reading.merge(client, 1, Integer::sum);
     }
-    thread.execute(
-        () -> {
-          try {
-            digest(position, client, reader, tables);
-          } catch (SQLException e) {
-            onBroken.accept(new DatabaseBroken("the database cannot be read", e));
-          } catch (IOException e) {
-            LOG.warn(
-                "replica {} gives no digest of its database: {}. Check the folder {}",
-                self,
-                e.getMessage(),
-                System.getProperty("java.io.tmpdir"));
-          } finally {
-            reader.rollback();
-            synchronized (this) {
-              reading.computeIfPresent(client, (key, count) -> count == 1 ? null : count - 1);
-              notifyAll();
-            }
-          }
-        });
+    thread.execute(() -> {
+      try {
+        digest(position, client, reader, tables);
+      } catch (SQLException e) {
+        onBroken.accept(new DatabaseBroken("the database cannot be read", e));
+      } catch (IOException e) {
+        LOG.warn(
+            "replica {} gives no digest of its database: {}. Check the folder {}",
+            self,
+            e.getMessage(),
+            System.getProperty("java.io.tmpdir"));
+      } finally {
+        reader.rollback();
+        synchronized (this) {
+          reading.computeIfPresent(client, (key, count) -> count == 1 ? null : count - 1);
+          notifyAll();
+        }
+      }
+    });
   }
 
   private void digest(long position, UUID client, EngineTransaction reader, List<TableInfo> tables)
@@ -233,14 +232,13 @@ public final class Verification implements AutoCloseable {
   private long valid(byte[] statement, Map<Integer, byte[]> signatures, Members members) {
     return signatures.entrySet().stream()
         .limit(64)
-        .filter(
-            each -> {
-              Bytes key = members.keys().get(each.getKey());
-              return key != null
-                  && (key.length() == 0
-                      ? checker.isValid(each.getKey(), statement, each.getValue())
-                      : checker.isValid(key, statement, each.getValue()));
-            })
+        .filter(each -> {
+          Bytes key = members.keys().get(each.getKey());
+          return key != null
+              && (key.length() == 0
+                  ? checker.isValid(each.getKey(), statement, each.getValue())
+                  : checker.isValid(key, statement, each.getValue()));
+        })
         .count();
   }
 
@@ -274,18 +272,17 @@ public final class Verification implements AutoCloseable {
     byte[] digest = certificate.digest();
     return certificate.endorsements().entrySet().stream()
         .limit(members.faults() + 1)
-        .filter(
-            each ->
-                valid(
-                        Certificate.statement(
-                            clusterAt.apply(instance),
-                            client,
-                            certificate.transaction(),
-                            digest,
-                            each.getValue().tenure()),
-                        Map.of(each.getKey(), each.getValue().signature()),
-                        members)
-                    == 0)
+        .filter(each ->
+            valid(
+                    Certificate.statement(
+                        clusterAt.apply(instance),
+                        client,
+                        certificate.transaction(),
+                        digest,
+                        each.getValue().tenure()),
+                    Map.of(each.getKey(), each.getValue().signature()),
+                    members)
+                == 0)
         .map(Map.Entry::getKey);
   }
 
@@ -307,15 +304,14 @@ public final class Verification implements AutoCloseable {
     Map<String, String> mine = byTable(own);
     Map<String, String> theirs = byTable(others);
     List<String> differences = new ArrayList<>();
-    theirs.forEach(
-        (table, digest) -> {
-          String here = mine.get(table);
-          if (here == null) {
-            differences.add("table " + table + " is missing");
-          } else if (!here.equals(digest)) {
-            differences.add("table " + table + " differs");
-          }
-        });
+    theirs.forEach((table, digest) -> {
+      String here = mine.get(table);
+      if (here == null) {
+        differences.add("table " + table + " is missing");
+      } else if (!here.equals(digest)) {
+        differences.add("table " + table + " differs");
+      }
+    });
     mine.keySet().stream()
         .filter(table -> !theirs.containsKey(table))
         .forEach(table -> differences.add("table " + table + " should not exist"));
@@ -326,11 +322,10 @@ public final class Verification implements AutoCloseable {
     Map<String, String> byTable = new LinkedHashMap<>();
     report
         .lines()
-        .forEach(
-            line -> {
-              int tab = line.indexOf('\t');
-              byTable.put(tab < 0 ? line : line.substring(0, tab), line.substring(tab + 1));
-            });
+        .forEach(line -> {
+          int tab = line.indexOf('\t');
+          byTable.put(tab < 0 ? line : line.substring(0, tab), line.substring(tab + 1));
+        });
     return byTable;
   }
 

@@ -196,9 +196,8 @@ final class WorkspaceStatement {
         SequenceUse.positions(database.sequences(), ranges, workspace.sequences());
     if (step.has(Trait.RECALLS)) {
       // Setting a sequence to its last value would change currval.
-      before.replaceAll(
-          (name, state) ->
-              state.next() == null ? state : state.at(Objects.requireNonNull(state.next()), false));
+      before.replaceAll((name, state) ->
+          state.next() == null ? state : state.at(Objects.requireNonNull(state.next()), false));
     }
     if (!awaitSequences()) {
       return null;
@@ -325,13 +324,12 @@ final class WorkspaceStatement {
     Map<String, Long> values = new HashMap<>();
     drawn
         .values()
-        .forEach(
-            (name, value) -> {
-              SequenceState state = sequences.get(name);
-              if (state != null && value >= state.min() && value <= state.max()) {
-                values.put(name, value);
-              }
-            });
+        .forEach((name, value) -> {
+          SequenceState state = sequences.get(name);
+          if (state != null && value >= state.min() && value <= state.max()) {
+            values.put(name, value);
+          }
+        });
     return new Drawn(values, drawn.last());
   }
 

@@ -34,11 +34,10 @@ class FewThreadsTest {
     Semaphore begun = new Semaphore(0);
     Semaphore lock = new Semaphore(0);
     for (int i = 0; i < 5; i++) {
-      threads.execute(
-          () -> {
-            begun.release();
-            lock.acquireUninterruptibly();
-          });
+      threads.execute(() -> {
+        begun.release();
+        lock.acquireUninterruptibly();
+      });
     }
     begun.acquire(3);
     lock.release(5);

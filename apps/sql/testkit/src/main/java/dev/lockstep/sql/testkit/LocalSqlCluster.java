@@ -142,12 +142,11 @@ public final class LocalSqlCluster implements AutoCloseable {
       starts[id]++;
       started
           .whenDone()
-          .thenAccept(
-              ending -> {
-                if (ending.kind() != SqlReplica.Ending.Kind.CLOSED) {
-                  new Thread(() -> replace(id, started, ending)).start();
-                }
-              });
+          .thenAccept(ending -> {
+            if (ending.kind() != SqlReplica.Ending.Kind.CLOSED) {
+              new Thread(() -> replace(id, started, ending)).start();
+            }
+          });
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

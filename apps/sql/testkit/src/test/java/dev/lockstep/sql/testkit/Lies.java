@@ -44,36 +44,33 @@ final class Lies {
 
   /** The last number of each row is another one. */
   static UnaryOperator<Answer> wrongRows() {
-    return results(
-        result -> {
-          if (!result.isQuery()) {
-            return result;
-          }
-          List<Object[]> rows =
-              result.rowsOrNull().rows().stream()
-                  .map(
-                      row -> {
-                        Object[] copy = row.clone();
-                        Object last = copy[copy.length - 1];
-                        copy[copy.length - 1] = last instanceof Integer ? 666 : last;
-                        return copy;
-                      })
-                  .toList();
-          return SqlResult.ofRows(new SqlRows(result.rowsOrNull().columns(), rows));
-        });
+    return results(result -> {
+      if (!result.isQuery()) {
+        return result;
+      }
+      List<Object[]> rows =
+          result.rowsOrNull().rows().stream()
+              .map(row -> {
+                Object[] copy = row.clone();
+                Object last = copy[copy.length - 1];
+                copy[copy.length - 1] = last instanceof Integer ? 666 : last;
+                return copy;
+              })
+              .toList();
+      return SqlResult.ofRows(new SqlRows(result.rowsOrNull().columns(), rows));
+    });
   }
 
   /** One row too few. */
   static UnaryOperator<Answer> missingRows() {
-    return results(
-        result -> {
-          if (!result.isQuery() || result.rowsOrNull().rows().isEmpty()) {
-            return result;
-          }
-          SqlRows rows = result.rowsOrNull();
-          return SqlResult.ofRows(
-              new SqlRows(rows.columns(), rows.rows().subList(1, rows.rows().size())));
-        });
+    return results(result -> {
+      if (!result.isQuery() || result.rowsOrNull().rows().isEmpty()) {
+        return result;
+      }
+      SqlRows rows = result.rowsOrNull();
+      return SqlResult.ofRows(
+          new SqlRows(rows.columns(), rows.rows().subList(1, rows.rows().size())));
+    });
   }
 
   /** One row more was changed. */

@@ -40,11 +40,10 @@ class LocalSqlClusterTest {
       run(session, "CREATE TABLE t (id INT PRIMARY KEY)");
       defines.await();
       Future<?> altered =
-          thread.submit(
-              () -> {
-                cluster.alter(SLOW, "INSERT INTO t VALUES (7)");
-                return null;
-              });
+          thread.submit(() -> {
+            cluster.alter(SLOW, "INSERT INTO t VALUES (7)");
+            return null;
+          });
       // Long enough for one that does not wait to fail, mostly; one that waits passes always.
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
       mayDefine.countDown();

@@ -30,7 +30,8 @@ class PostgresRulesTest extends RulesContract {
           end;
           insert into audit (what) values (tg_op || ' ' || new.v);
           return new;
-        end $body$""",
+        end $body$\
+        """,
         "create trigger audited before insert or update on account for each row execute function audited()",
         "insert into account (id, v) values (1, 1)",
         "update account set v = 2 where id = 1");

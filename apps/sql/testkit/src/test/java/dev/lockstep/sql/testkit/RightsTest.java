@@ -98,12 +98,11 @@ class RightsTest {
       writer.setAutoCommit(false);
       run(writer, "UPDATE t SET v = 0");
       Object before = value(admin, CONTENT);
-      cluster.changeAccess(
-          access ->
-              access.withRules(
-                  List.of(
-                      AccessRule.of(AccessRule.role("admin"), "*"),
-                      AccessRule.of(AccessRule.role("writer"), "read"))));
+      cluster.changeAccess(access ->
+          access.withRules(
+              List.of(
+                  AccessRule.of(AccessRule.role("admin"), "*"),
+                  AccessRule.of(AccessRule.role("writer"), "read"))));
       assertState("42501", () -> run(writer, "UPDATE t SET v = 5"));
       assertThat(value(admin, CONTENT)).isEqualTo(before);
     }
@@ -119,14 +118,13 @@ class RightsTest {
       run(admin, "INSERT INTO t VALUES (1, 1)");
       List<String> all = List.of(Access.ADMIN);
       ClientAuthority guests = ClientAuthority.generate("guests");
-      cluster.changeAccess(
-          access ->
-              access.with(
-                  new Organisation(
-                      "guests",
-                      List.of(ClientAuthority.inView(guests.certificate())),
-                      List.of(),
-                      all)));
+      cluster.changeAccess(access ->
+          access.with(
+              new Organisation(
+                  "guests",
+                  List.of(ClientAuthority.inView(guests.certificate())),
+                  List.of(),
+                  all)));
       ClientCredentials revoked = cluster.issue(null, ClientAuthority.LONG, all);
       List<SqlClient> outsiders = new ArrayList<>();
       for (ClientCredentials each :

@@ -223,9 +223,8 @@ abstract class RulesContract extends SharedDatabase {
     refused("update salary set v = v + 1 where id in (select id from salary)", "another result");
     assertThat(LocalSqlCluster.compareAll(cluster.client()).differing().values())
         .hasSize(4)
-        .allSatisfy(
-            tables ->
-                assertThat(tables).singleElement().asString().endsWithIgnoringCase(".salary"));
+        .allSatisfy(tables ->
+            assertThat(tables).singleElement().asString().endsWithIgnoringCase(".salary"));
     run("drop table salary");
   }
 

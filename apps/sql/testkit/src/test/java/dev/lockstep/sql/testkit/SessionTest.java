@@ -261,12 +261,11 @@ class SessionTest {
 
   @Test
   void aBatchIsOneTransactionWithAutoCommit() throws SQLException {
-    assertThatThrownBy(
-            () ->
-                one.executeBatch(
-                    List.of(
-                        SqlStatement.of("INSERT INTO t VALUES (3, 30)"),
-                        SqlStatement.of("INSERT INTO t VALUES (1, 30)"))))
+    assertThatThrownBy(() ->
+            one.executeBatch(
+                List.of(
+                    SqlStatement.of("INSERT INTO t VALUES (3, 30)"),
+                    SqlStatement.of("INSERT INTO t VALUES (1, 30)"))))
         .isInstanceOfSatisfying(
             java.sql.BatchUpdateException.class,
             e -> assertThat(e.getLargeUpdateCounts()).containsExactly(1));
@@ -302,13 +301,12 @@ class SessionTest {
         .hasSize(100);
     assertThat(answers.get()).isLessThan(10);
     one.setSavepoint("s");
-    assertThatThrownBy(
-            () ->
-                one.executeBatch(
-                    List.of(
-                        SqlStatement.of("UPDATE t SET v = 11 WHERE id = 1"),
-                        SqlStatement.of("INSERT INTO t VALUES (1, 30)"),
-                        SqlStatement.of("UPDATE t SET v = 12 WHERE id = 1"))))
+    assertThatThrownBy(() ->
+            one.executeBatch(
+                List.of(
+                    SqlStatement.of("UPDATE t SET v = 11 WHERE id = 1"),
+                    SqlStatement.of("INSERT INTO t VALUES (1, 30)"),
+                    SqlStatement.of("UPDATE t SET v = 12 WHERE id = 1"))))
         .isInstanceOfSatisfying(
             java.sql.BatchUpdateException.class,
             e -> {
@@ -406,9 +404,8 @@ class SessionTest {
 
   private static List<SqlStatement> each(String sql, Integer... values) {
     return Stream.of(values)
-        .map(
-            value ->
-                new SqlStatement(sql, List.of(SqlParameter.of(value)), 0, SqlStatement.Keys.NONE))
+        .map(value ->
+            new SqlStatement(sql, List.of(SqlParameter.of(value)), 0, SqlStatement.Keys.NONE))
         .toList();
   }
 }

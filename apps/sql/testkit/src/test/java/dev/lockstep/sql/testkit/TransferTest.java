@@ -124,17 +124,16 @@ class TransferTest {
     for (int i = 0; i < acknowledged.length; i++) {
       int mine = i;
       Thread thread =
-          new Thread(
-              () -> {
-                try (SqlSession session = client.openSession()) {
-                  session.setAutoCommit(false);
-                  while (!over.get()) {
-                    acknowledged[mine] += increment(session, 1_000 + mine) ? 1 : 0;
-                  }
-                } catch (SQLException e) {
-                  failure.set(e);
-                }
-              });
+          new Thread(() -> {
+            try (SqlSession session = client.openSession()) {
+              session.setAutoCommit(false);
+              while (!over.get()) {
+                acknowledged[mine] += increment(session, 1_000 + mine) ? 1 : 0;
+              }
+            } catch (SQLException e) {
+              failure.set(e);
+            }
+          });
       thread.start();
       threads.add(thread);
     }

@@ -352,12 +352,11 @@ class DriverValuesTest {
     same("select ?", s -> s.setObject(1, new int[][] {{1}, {2}}), row -> row.getArray(1));
     same("select ?", s -> s.setObject(1, new byte[][] {{1}, {2}}), row -> row.getArray(1));
     sameValue("cast('{1}' as smallint[])", row -> row.getArray(1));
-    assertThatThrownBy(
-            () ->
-                run(
-                    lockstep,
-                    "select ?",
-                    s -> s.setArray(1, lockstep.createArrayOf("int[]), (1", new Object[0]))))
+    assertThatThrownBy(() ->
+            run(
+                lockstep,
+                "select ?",
+                s -> s.setArray(1, lockstep.createArrayOf("int[]), (1", new Object[0]))))
         .hasMessageContaining("is not the name of a type");
   }
 

@@ -224,11 +224,9 @@ final class Catalog {
         : database
             .oids()
             .type(oid)
-            .orElseThrow(
-                () ->
-                    Errors.of(
-                        "42704",
-                        "type with OID " + Integer.toUnsignedString(oid) + " does not exist"));
+            .orElseThrow(() ->
+                Errors.of(
+                    "42704", "type with OID " + Integer.toUnsignedString(oid) + " does not exist"));
   }
 
   PgType builtIn(String name) {

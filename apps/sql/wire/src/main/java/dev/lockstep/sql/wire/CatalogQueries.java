@@ -42,7 +42,8 @@ final class CatalogQueries {
         SELECT k.oid, 1 FROM pg_catalog.pg_class k
         WHERE k.oid = (%s)::regclass AND (k.relispartition OR k.relkind IN ('p', 'I'))
         UNION ALL SELECT inhparent, distance + 1 FROM pg_catalog.pg_inherits, ancestors WHERE inhrelid = ancestor)
-      SELECT ancestor::regclass FROM ancestors ORDER BY distance))""";
+      SELECT ancestor::regclass FROM ancestors ORDER BY distance))\
+      """;
 
   /**
    * For the catalogues that list Lockstep's own objects, what holds the name of their schema or
@@ -88,11 +89,10 @@ final class CatalogQueries {
                 .anyMatch(
                     at -> sql.has(at + 1, "(") && CATALOG_FUNCTION.matcher(sql.word(at)).matches())
             || IntStream.range(0, sql.size())
-                .anyMatch(
-                    at ->
-                        sql.word(at).startsWith("REG")
-                            && (sql.has(at + 1, ": : OID")
-                                || sql.has(at + 1, ": : PG_CATALOG . OID"))));
+                .anyMatch(at ->
+                    sql.word(at).startsWith("REG")
+                        && (sql.has(at + 1, ": : OID")
+                            || sql.has(at + 1, ": : PG_CATALOG . OID"))));
   }
 
   /** Where the names of the tables begin that a query reads. */

@@ -43,7 +43,8 @@ final class Copy {
       """
       SELECT DISTINCT NOT tgisinternal FROM pg_catalog.pg_trigger
       WHERE tgrelid = ?::regclass AND tgname <> ? AND tgenabled <> 'D' AND tgtype & 4 = 4 AND tgtype & 3 <> 3
-        AND (NOT tgisinternal OR tgconstrrelid = tgrelid)""";
+        AND (NOT tgisinternal OR tgconstrrelid = tgrelid)\
+      """;
 
   /** The type has no modifier, because a cast would cut a value that is too long. */
   private record Column(String name, String type) {}

@@ -68,10 +68,9 @@ final class DoBlock {
 
   private static boolean defines(Sql piece) {
     return IntStream.range(0, piece.size())
-        .anyMatch(
-            at ->
-                (at == 0 || piece.word(at - 1).matches("BEGIN|THEN|ELSE|LOOP"))
-                    && Verbs.defines(rest(piece, at)));
+        .anyMatch(at ->
+            (at == 0 || piece.word(at - 1).matches("BEGIN|THEN|ELSE|LOOP"))
+                && Verbs.defines(rest(piece, at)));
   }
 
   private static Sql rest(Sql piece, int from) {

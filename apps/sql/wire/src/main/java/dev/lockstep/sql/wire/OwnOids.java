@@ -32,7 +32,8 @@ final class OwnOids {
         (SELECT 'regrole ' || quote_ident(rolname) FROM pg_catalog.pg_roles WHERE oid = %1$s),
         (SELECT 'constraint ' || conrelid::regclass::text || '.' || conname
          FROM pg_catalog.pg_constraint WHERE oid = %1$s),
-        'other -') END""";
+        'other -') END\
+      """;
 
   private final Map<Integer, String> names = new HashMap<>();
 

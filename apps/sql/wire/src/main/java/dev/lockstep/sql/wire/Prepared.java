@@ -91,10 +91,9 @@ final class Prepared {
 
   private Optional<PgType> expectedAt(int use) throws SQLException {
     Map<Integer, String> markers = new HashMap<>();
-    uses.forEach(
-        (parameter, places) ->
-            places.forEach(
-                at -> markers.put(at, at == use ? "?" : cast("NULL", declared.get(parameter)))));
+    uses.forEach((parameter, places) ->
+        places.forEach(
+            at -> markers.put(at, at == use ? "?" : cast("NULL", declared.get(parameter)))));
     try {
       return Optional.of(
           catalog.type(catalog.describe(sql.forGroup(markers)).parameters().get(0).typeName()));

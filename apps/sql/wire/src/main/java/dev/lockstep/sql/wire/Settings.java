@@ -322,13 +322,12 @@ final class Settings {
   private String scope(Map<String, String> values) throws SQLException {
     List<String> path = schemas(values.getOrDefault(SEARCH_PATH, ""));
     Map<String, String> travelling = new HashMap<>();
-    values.forEach(
-        (spelled, value) -> {
-          String name = spelled.toLowerCase(Locale.ROOT);
-          if (name.contains(".") || !value.equals(SessionScope.FIXED.getOrDefault(name, value))) {
-            travelling.put(name, value);
-          }
-        });
+    values.forEach((spelled, value) -> {
+      String name = spelled.toLowerCase(Locale.ROOT);
+      if (name.contains(".") || !value.equals(SessionScope.FIXED.getOrDefault(name, value))) {
+        travelling.put(name, value);
+      }
+    });
     try {
       return new SessionScope(path, travelling, true).text();
     } catch (IllegalArgumentException e) {

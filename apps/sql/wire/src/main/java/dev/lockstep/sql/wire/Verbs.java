@@ -48,11 +48,9 @@ final class Verbs {
   /** Whether it calls a function whose value or effect belongs to its session. */
   static boolean needsSession(Sql sql) {
     return IntStream.range(0, sql.size())
-        .anyMatch(
-            at ->
-                sql.word(at + 1).equals("(")
-                    && sql.word(at)
-                        .matches("(CURR|LAST|NEXT)VAL|PG_NOTIFY|PG_(TRY_)?ADVISORY_\\w+"));
+        .anyMatch(at ->
+            sql.word(at + 1).equals("(")
+                && sql.word(at).matches("(CURR|LAST|NEXT)VAL|PG_NOTIFY|PG_(TRY_)?ADVISORY_\\w+"));
   }
 
   /**

@@ -105,12 +105,11 @@ final class ProcessRig implements Rig, AutoCloseable {
     return http.sendAsync(
             request(path).method(method, HttpRequest.BodyPublishers.ofString(body)).build(),
             HttpResponse.BodyHandlers.ofString())
-        .thenAccept(
-            response -> {
-              if (response.statusCode() >= 300) {
-                throw new IllegalStateException(path + ": " + response.body().strip());
-              }
-            });
+        .thenAccept(response -> {
+          if (response.statusCode() >= 300) {
+            throw new IllegalStateException(path + ": " + response.body().strip());
+          }
+        });
   }
 
   @Override

@@ -113,11 +113,10 @@ final class Programs implements Closeable {
         for (int id = 0; Files.exists(group.resolve("replica-" + id)); id++) {
           new PidFile(group.resolve("replica-" + id + "/replica.pid"))
               .process()
-              .ifPresent(
-                  replica -> {
-                    all.add(replica);
-                    replica.descendants().forEach(all::add);
-                  });
+              .ifPresent(replica -> {
+                all.add(replica);
+                replica.descendants().forEach(all::add);
+              });
         }
       }
     }

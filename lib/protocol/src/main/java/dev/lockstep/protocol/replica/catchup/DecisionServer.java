@@ -91,13 +91,12 @@ public final class DecisionServer {
 
   /** A STATUS period begins. */
   void onPeriod() {
-    peers.forEachState(
-        peer -> {
-          peer.pushesLeft = PUSHED;
-          peer.pushedUpTo = 0;
-          peer.pushedBytes = 0;
-          peer.asks = false;
-        });
+    peers.forEachState(peer -> {
+      peer.pushesLeft = PUSHED;
+      peer.pushedUpTo = 0;
+      peer.pushedBytes = 0;
+      peer.asks = false;
+    });
   }
 
   /** Sends a peer that is a little behind the decisions above {@code from}, but no long bodies. */

@@ -135,12 +135,11 @@ public final class Clocks {
       return true;
     }
     VoteSet fitting = views.installing().none();
-    told.forEach(
-        (peer, other) -> {
-          if (other.known && fits(proposedMicros, other.aheadOfMonotonic + arrivedAt)) {
-            fitting.add(peer);
-          }
-        });
+    told.forEach((peer, other) -> {
+      if (other.known && fits(proposedMicros, other.aheadOfMonotonic + arrivedAt)) {
+        fitting.add(peer);
+      }
+    });
     return fitting.isVoteQuorum();
   }
 

@@ -174,11 +174,10 @@ public final class Peers {
   public long highestHeard() {
     return views
         .inForce()
-        .reachedByOneCorrect(
-            id -> {
-              Peer peer = peers.of(id);
-              return isFresh(peer) ? peer.lastDelivered : 0;
-            });
+        .reachedByOneCorrect(id -> {
+          Peer peer = peers.of(id);
+          return isFresh(peer) ? peer.lastDelivered : 0;
+        });
   }
 
   /** Whether enough others are so far ahead that this replica's own complaints mean nothing. */

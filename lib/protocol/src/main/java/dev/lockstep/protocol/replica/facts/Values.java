@@ -44,15 +44,14 @@ public final class Values {
     Testimony.Open state = slot.consensus.state();
     slot.values
         .values()
-        .removeIf(
-            value -> {
-              boolean kept =
-                  value.digest().equals(boundOrNull) || (state != null && isWritten(state, value));
-              if (!kept) {
-                pool.unpin(value);
-              }
-              return !kept;
-            });
+        .removeIf(value -> {
+          boolean kept =
+              value.digest().equals(boundOrNull) || (state != null && isWritten(state, value));
+          if (!kept) {
+            pool.unpin(value);
+          }
+          return !kept;
+        });
   }
 
   private static boolean isWritten(Testimony.Open state, Batch value) {

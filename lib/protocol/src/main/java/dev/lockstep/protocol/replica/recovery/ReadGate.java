@@ -118,12 +118,11 @@ public final class ReadGate implements DeliveryListener {
   private void maybeOpen() {
     VoteSet passed = views.installing().none();
     passed.add(self);
-    members.forEach(
-        (id, member) -> {
-          if (member.voted <= log.last()) {
-            passed.add(id);
-          }
-        });
+    members.forEach((id, member) -> {
+      if (member.voted <= log.last()) {
+        passed.add(id);
+      }
+    });
     if (rule.mayRead(passed)) {
       voice.setReadsWait(false);
       nextRequest = Timers.NEVER;

@@ -299,15 +299,14 @@ public final class Recovery implements DeliveryListener {
   /** Whether another answer shows that the sender of this one lost its votes since. */
   private boolean isOutdated(int sender, RecoverReply reply) {
     boolean[] outdated = {false};
-    answers.forEachState(
-        other -> {
-          if (other.reply != null) {
-            for (Claim claim : other.reply.acknowledged()) {
-              outdated[0] |=
-                  claim.replica() == sender && claim.incarnation() > reply.senderIncarnation();
-            }
-          }
-        });
+    answers.forEachState(other -> {
+      if (other.reply != null) {
+        for (Claim claim : other.reply.acknowledged()) {
+          outdated[0] |=
+              claim.replica() == sender && claim.incarnation() > reply.senderIncarnation();
+        }
+      }
+    });
     return outdated[0];
   }
 

@@ -275,15 +275,13 @@ public final class SyncLeader implements RegencyListener, DeliveryListener {
         Entries.decidedIn(set.stream().map(SignedTestimony::core).toList());
     List<Certificate> certificates = new ArrayList<>();
     new TreeMap<>(proofs)
-        .forEach(
-            (t, byDigest) ->
-                new TreeMap<>(byDigest)
-                    .forEach(
-                        (digest, certificate) -> {
-                          if (wanted.contains(new Testimony.Decided(t, digest))) {
-                            certificates.add(certificate);
-                          }
-                        }));
+        .forEach((t, byDigest) ->
+            new TreeMap<>(byDigest)
+                .forEach((digest, certificate) -> {
+                  if (wanted.contains(new Testimony.Decided(t, digest))) {
+                    certificates.add(certificate);
+                  }
+                }));
     return certificates;
   }
 
@@ -293,16 +291,15 @@ public final class SyncLeader implements RegencyListener, DeliveryListener {
     long[] room = {VALUE_BYTES};
     result
         .choices()
-        .forEach(
-            (t, choice) -> {
-              Slot slot = window.slotOrNull(t);
-              Batch value =
-                  slot == null || choice.digest() == null ? null : slot.values.get(choice.digest());
-              room[0] -= value == null ? 0 : (long) Reference.BYTES * value.references().size();
-              if (value != null && room[0] >= 0) {
-                values.add(value);
-              }
-            });
+        .forEach((t, choice) -> {
+          Slot slot = window.slotOrNull(t);
+          Batch value =
+              slot == null || choice.digest() == null ? null : slot.values.get(choice.digest());
+          room[0] -= value == null ? 0 : (long) Reference.BYTES * value.references().size();
+          if (value != null && room[0] >= 0) {
+            values.add(value);
+          }
+        });
     return values;
   }
 

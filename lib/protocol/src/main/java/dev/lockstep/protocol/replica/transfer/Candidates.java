@@ -97,11 +97,10 @@ final class Candidates {
 
   /** A transfer begins: nobody has lied in it, and nothing was tried. */
   void begin() {
-    offering.forEachState(
-        source -> {
-          source.liar = false;
-          source.failures = 0;
-        });
+    offering.forEachState(source -> {
+      source.liar = false;
+      source.failures = 0;
+    });
     tried.clear();
   }
 
@@ -172,12 +171,11 @@ final class Candidates {
 
   /** All that claim what the candidate is, ascending. */
   void forEachClaiming(Candidate candidate, IntConsumer each) {
-    offering.forEach(
-        (peer, source) -> {
-          if (source.claims(candidate.instance(), candidate.hash())) {
-            each.accept(peer);
-          }
-        });
+    offering.forEach((peer, source) -> {
+      if (source.claims(candidate.instance(), candidate.hash())) {
+        each.accept(peer);
+      }
+    });
   }
 
   /** Whether it offers exactly this checkpoint, and was not caught lying. */
@@ -349,12 +347,11 @@ final class Candidates {
 
   private boolean mayBegin(Offer offer, QuorumSystem among) {
     VoteSet same = among.none();
-    offering.forEach(
-        (peer, source) -> {
-          if (source.claims(offer.instance(), offer.hash())) {
-            same.add(peer);
-          }
-        });
+    offering.forEach((peer, source) -> {
+      if (source.claims(offer.instance(), offer.hash())) {
+        same.add(peer);
+      }
+    });
     return rule.mayBegin(same);
   }
 
@@ -362,12 +359,11 @@ final class Candidates {
   boolean canBeProved(Candidate candidate) {
     VoteSet claiming = rule.provers(views).none();
     claiming.add(candidate.source());
-    offering.forEach(
-        (peer, source) -> {
-          if (!source.liar && source.claims.ceilingKey(candidate.instance()) != null) {
-            claiming.add(peer);
-          }
-        });
+    offering.forEach((peer, source) -> {
+      if (!source.liar && source.claims.ceilingKey(candidate.instance()) != null) {
+        claiming.add(peer);
+      }
+    });
     return claiming.hasOneCorrect();
   }
 }

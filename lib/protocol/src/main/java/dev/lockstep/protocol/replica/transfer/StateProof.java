@@ -113,12 +113,11 @@ final class StateProof {
     ownCheckpoints.keySet().forEach(storage::releaseCheckpoint);
     own.clear();
     ownCheckpoints.clear();
-    judged.forEachState(
-        each -> {
-          each.agrees = false;
-          each.differs = false;
-          each.testedAt = 0;
-        });
+    judged.forEachState(each -> {
+      each.agrees = false;
+      each.differs = false;
+      each.testedAt = 0;
+    });
   }
 
   /** Compares anew. What a member said once of a state counts, also when its claim is gone. */

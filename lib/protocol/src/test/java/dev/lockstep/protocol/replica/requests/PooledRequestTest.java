@@ -39,14 +39,13 @@ class PooledRequestTest {
             .stream()
             .filter(access -> access.getAccessType() == JavaFieldAccess.AccessType.SET)
             .filter(access -> !access.getOriginOwner().isEquivalentTo(PooledRequest.class))
-            .forEach(
-                access -> {
-                  String writer = access.getOriginOwner().getSimpleName();
-                  written
-                      .computeIfAbsent(
-                          QUEUES.contains(writer) ? "queues" : writer, any -> new TreeSet<>())
-                      .add(access.getTarget().getName());
-                });
+            .forEach(access -> {
+              String writer = access.getOriginOwner().getSimpleName();
+              written
+                  .computeIfAbsent(
+                      QUEUES.contains(writer) ? "queues" : writer, any -> new TreeSet<>())
+                  .add(access.getTarget().getName());
+            });
     assertThat(written).isEqualTo(FIELDS);
   }
 }

@@ -382,17 +382,16 @@ public final class Adversaries {
     PLAIN = List.copyOf(ALL.keySet());
     ATTACKS_ON_SYNCHRONIZATION =
         PLAIN.stream()
-            .filter(
-                name ->
-                    name.startsWith("stopdata-")
-                        || name.contains("sync")
-                        || List.of(
-                                "equivocate",
-                                "double-vote",
-                                "partial-accept",
-                                "vote-other",
-                                "split-incarnations")
-                            .contains(name))
+            .filter(name ->
+                name.startsWith("stopdata-")
+                    || name.contains("sync")
+                    || List.of(
+                            "equivocate",
+                            "double-vote",
+                            "partial-accept",
+                            "vote-other",
+                            "split-incarnations")
+                        .contains(name))
             .toList();
 
     // Whatever the phase.

@@ -41,13 +41,12 @@ public final class ClientBadTags implements ClientAdversary {
             someone,
             new Message.ClientRequest(request, someone, context.next() - 1, false));
     List<Stamp> stamps = new ArrayList<>();
-    offers.forEach(
-        (replica, offer) -> {
-          if (replica != ofContact.leader()) {
-            PassKey.Tag right = new PassKey(offer.secret()).forFollower(payload);
-            stamps.add(new Stamp(replica, offer.pass(), random.nextBoolean() ? right : WRONG));
-          }
-        });
+    offers.forEach((replica, offer) -> {
+      if (replica != ofContact.leader()) {
+        PassKey.Tag right = new PassKey(offer.secret()).forFollower(payload);
+        stamps.add(new Stamp(replica, offer.pass(), random.nextBoolean() ? right : WRONG));
+      }
+    });
     PassKey.Tag right = new PassKey(ofLeader.secret()).forLeader(payload, stamps);
     stamps.add(
         new Stamp(ofContact.leader(), ofLeader.pass(), random.nextInt(4) > 0 ? right : WRONG));

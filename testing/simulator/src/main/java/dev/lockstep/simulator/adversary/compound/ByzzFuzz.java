@@ -290,11 +290,10 @@ public final class ByzzFuzz extends Behaviour {
         }
       }
       default ->
-          entries.replaceAll(
-              entry ->
-                  entry.core().replica() == context.self()
-                      ? Forge.sign(context, Lies.hide(entry.core(), 0))
-                      : entry);
+          entries.replaceAll(entry ->
+              entry.core().replica() == context.self()
+                  ? Forge.sign(context, Lies.hide(entry.core(), 0))
+                  : entry);
     }
     return Forge.sync(context, regency, entries, certificates, values);
   }

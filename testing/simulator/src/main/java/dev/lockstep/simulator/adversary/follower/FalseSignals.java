@@ -50,11 +50,10 @@ public final class FalseSignals extends Behaviour {
     context.send(to, propose);
     propose.batch().references().stream()
         .limit(2)
-        .forEach(
-            each ->
-                context.send(
-                    to,
-                    new Message.Missing(
-                        propose.instance(), propose.regency(), List.of(each.digest()), Lack.LATE)));
+        .forEach(each ->
+            context.send(
+                to,
+                new Message.Missing(
+                    propose.instance(), propose.regency(), List.of(each.digest()), Lack.LATE)));
   }
 }

@@ -26,9 +26,8 @@ final class SyncEntries {
       Comparator.<Message.SignedTestimony>comparingLong(entry -> entry.core().lastDelivered())
           .thenComparingLong(
               entry -> entry.core().open().stream().filter(o -> o.decided() != null).count())
-          .thenComparingLong(
-              entry ->
-                  entry.core().open().stream().mapToLong(o -> o.lock().regency()).max().orElse(-1))
+          .thenComparingLong(entry ->
+              entry.core().open().stream().mapToLong(o -> o.lock().regency()).max().orElse(-1))
           .thenComparingInt(entry -> entry.core().open().size())
           .thenComparingInt(entry -> entry.core().replica());
 

@@ -21,9 +21,8 @@ public final class FalseOffers extends Behaviour {
       List<Message.Offer> offers = new ArrayList<>(m.offers());
       switch (random.nextInt(4)) {
         case 0 ->
-            offers.replaceAll(
-                offer ->
-                    new Message.Offer(offer.instance(), Forge.randomDigest(random), offer.bytes()));
+            offers.replaceAll(offer ->
+                new Message.Offer(offer.instance(), Forge.randomDigest(random), offer.bytes()));
         case 1 -> {
           if (!offers.isEmpty()) {
             offers.remove(offers.size() - 1);
@@ -36,12 +35,11 @@ public final class FalseOffers extends Behaviour {
                     Forge.randomDigest(random),
                     1L << random.nextInt(50)));
         default ->
-            offers.replaceAll(
-                offer ->
-                    new Message.Offer(
-                        Math.max(1, offer.instance() - random.nextInt(5)),
-                        offer.hash(),
-                        offer.bytes()));
+            offers.replaceAll(offer ->
+                new Message.Offer(
+                    Math.max(1, offer.instance() - random.nextInt(5)),
+                    offer.hash(),
+                    offer.bytes()));
       }
       context.send(to, new Message.Offers(offers, m.first(), m.lastDelivered() + 1_000));
     } else if (message instanceof Message.Fetched m) {

@@ -17,12 +17,11 @@ public final class LargeStack {
   private static final long BYTES = 64L << 20;
 
   private static final Executor THREADS =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(null, task, "lockstep-contract", BYTES);
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(null, task, "lockstep-contract", BYTES);
+        thread.setDaemon(true);
+        return thread;
+      });
 
   private LargeStack() {}
 

@@ -122,10 +122,8 @@ final class ContractCost {
       List<Double> millis = new ArrayList<>();
       for (int round = 0; round < WARM_UP_ROUNDS + ROUNDS; round++) {
         long start = System.nanoTime();
-        assertThatThrownBy(
-                () ->
-                    hostile.call(
-                        "execute", arguments("\"" + way + "\""), storage, new Gas(Gas.MAX)))
+        assertThatThrownBy(() ->
+                hostile.call("execute", arguments("\"" + way + "\""), storage, new Gas(Gas.MAX)))
             .hasMessage("it ran out of gas");
         millis.add((System.nanoTime() - start) / 1e6);
       }

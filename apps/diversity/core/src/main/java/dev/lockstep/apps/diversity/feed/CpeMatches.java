@@ -45,11 +45,10 @@ final class CpeMatches {
             .get("version" + side + kind)
             .optional(Value::text)
             .map(this::listed)
-            .map(
-                bound ->
-                    side.equals("Start")
-                        ? start(bound, kind.equals("Including"))
-                        : end(bound, kind.equals("Including")))
+            .map(bound ->
+                side.equals("Start")
+                    ? start(bound, kind.equals("Including"))
+                    : end(bound, kind.equals("Including")))
             .ifPresent(bounds::add);
       }
     }

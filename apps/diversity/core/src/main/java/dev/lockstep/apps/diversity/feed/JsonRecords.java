@@ -58,7 +58,8 @@ final class JsonRecords {
               versionStartExcluding versionEndIncluding versionEndExcluding
               affectedData vendor product cpes defaultStatus version lessThan lessThanOrEqual
               status changes
-              dateReleased count cveID dateAdded"""
+              dateReleased count cveID dateAdded\
+              """
                   .split("\\s+")));
 
   /** Receives the records. Throws {@link InvalidValue} to refuse one. */

@@ -49,16 +49,14 @@ final class NvdRecords {
     }
     Flaw flaw = catalog.flaw(id);
     flaw.publishedOn(published);
-    METRICS.forEach(
-        (key, source) -> {
-          for (Value metric :
-              odd.orElse(() -> cve.get("metrics").get(key).list(), List.<Value>of())) {
-            odd.orElse(
-                    () -> Optional.of(metric.get("cvssData").get("baseScore").number(0, 10)),
-                    Optional.<Double>empty())
-                .ifPresent(score -> flaw.add(new Rating(source, score, published)));
-          }
-        });
+    METRICS.forEach((key, source) -> {
+      for (Value metric : odd.orElse(() -> cve.get("metrics").get(key).list(), List.<Value>of())) {
+        odd.orElse(
+                () -> Optional.of(metric.get("cvssData").get("baseScore").number(0, 10)),
+                Optional.<Double>empty())
+            .ifPresent(score -> flaw.add(new Rating(source, score, published)));
+      }
+    });
     List<Value> configurations = cve.get("configurations").list();
     if (configurations.isEmpty()) {
       readStatements(cve, flaw, published);

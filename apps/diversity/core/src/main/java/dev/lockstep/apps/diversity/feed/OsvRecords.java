@@ -71,24 +71,23 @@ final class OsvRecords {
     List<Value> rated = new ArrayList<>(List.of(advisory));
     Map<Value, OsvEntry> entries = entries(advisory);
     Set<OsvEntry> listed = new HashSet<>(entries.values());
-    entries.forEach(
-        (affected, entry) -> {
-          List<Use> uses = new ArrayList<>();
-          for (String ecosystem : catalog.ecosystems()) {
-            if (entry.isWithin(ecosystem.split(":", 2)[0])) {
-              siblings.add(ecosystem);
-            }
-            if (entry.isWithin(ecosystem)
-                || (entry.twin().isWithin(ecosystem) && !listed.contains(entry.twin()))) {
-              ecosystems.add(ecosystem);
-              uses.addAll(catalog.usesOf(ecosystem, entry.name()));
-            }
-          }
-          if (!uses.isEmpty()) {
-            report(reading, affected, entry, uses);
-            rated.add(affected);
-          }
-        });
+    entries.forEach((affected, entry) -> {
+      List<Use> uses = new ArrayList<>();
+      for (String ecosystem : catalog.ecosystems()) {
+        if (entry.isWithin(ecosystem.split(":", 2)[0])) {
+          siblings.add(ecosystem);
+        }
+        if (entry.isWithin(ecosystem)
+            || (entry.twin().isWithin(ecosystem) && !listed.contains(entry.twin()))) {
+          ecosystems.add(ecosystem);
+          uses.addAll(catalog.usesOf(ecosystem, entry.name()));
+        }
+      }
+      if (!uses.isEmpty()) {
+        report(reading, affected, entry, uses);
+        rated.add(affected);
+      }
+    });
     add(id, reading, rated);
     return modified;
   }
@@ -105,12 +104,11 @@ final class OsvRecords {
     Map<Value, OsvEntry> entries = new LinkedHashMap<>();
     for (Value affected : all) {
       // An entry without a package is a range of commits in a repository.
-      odd.orSkip(
-          () ->
-              affected
-                  .get("package")
-                  .optional(OsvEntry::of)
-                  .ifPresent(entry -> entries.put(affected, entry)));
+      odd.orSkip(() ->
+          affected
+              .get("package")
+              .optional(OsvEntry::of)
+              .ifPresent(entry -> entries.put(affected, entry)));
     }
     return entries;
   }

@@ -160,12 +160,11 @@ public final class PoolFile {
   private static List<Part> versioned(String ecosystem, Value packages) {
     VersionOrder order =
         VersionOrder.of(ecosystem)
-            .orElseThrow(
-                () ->
-                    packages.mustBe(
-                        "a list of names, because the order of versions in "
-                            + ecosystem
-                            + " is unknown"));
+            .orElseThrow(() ->
+                packages.mustBe(
+                    "a list of names, because the order of versions in "
+                        + ecosystem
+                        + " is unknown"));
     // dpkg names the source of Debian's kernel linux-signed-ARCH, which no record does.
     if (ecosystem.startsWith("debian")
         && packages.keys().stream().anyMatch(name -> name.startsWith("linux-signed-"))

@@ -88,11 +88,10 @@ public record Plan(
     private Double[] burden(List<Member> group) {
       return risks.open().unsortedExposures(group).stream()
           .filter(Exposure::needsAction)
-          .flatMap(
-              each ->
-                  Collections.nCopies(
-                      each.replicas().size() - risks.pool().faults(), each.flaw().unpatchedScore())
-                      .stream())
+          .flatMap(each ->
+              Collections.nCopies(
+                  each.replicas().size() - risks.pool().faults(), each.flaw().unpatchedScore())
+                  .stream())
           .sorted(Comparator.reverseOrder())
           .toArray(Double[]::new);
     }

@@ -39,11 +39,10 @@ public record Swap(int position, Image image, double risk) {
   static List<Swap> acceptable(List<Swap> swaps, double threshold, double limit) {
     double best = swaps.stream().mapToDouble(Swap::risk).min().orElse(0);
     return swaps.stream()
-        .filter(
-            swap ->
-                best < threshold
-                    ? swap.risk < threshold
-                    : swap.risk <= Math.min(best + ROUNDING, limit))
+        .filter(swap ->
+            best < threshold
+                ? swap.risk < threshold
+                : swap.risk <= Math.min(best + ROUNDING, limit))
         .toList();
   }
 }

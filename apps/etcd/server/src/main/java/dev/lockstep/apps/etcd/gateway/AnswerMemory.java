@@ -88,11 +88,10 @@ final class AnswerMemory {
     <T> CompletableFuture<T> assemble(Supplier<CompletableFuture<T>> attempt) {
       return attempt
           .get()
-          .exceptionallyCompose(
-              failure ->
-                  Calls.cause(failure) instanceof Crowded
-                      ? awaitTurn().thenCompose(turn -> attempt.get())
-                      : CompletableFuture.failedFuture(failure))
+          .exceptionallyCompose(failure ->
+              Calls.cause(failure) instanceof Crowded
+                  ? awaitTurn().thenCompose(turn -> attempt.get())
+                  : CompletableFuture.failedFuture(failure))
           .whenComplete((answer, failure) -> endTurn(failure == null));
     }
 

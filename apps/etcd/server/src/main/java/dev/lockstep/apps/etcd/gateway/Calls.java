@@ -23,15 +23,14 @@ final class Calls {
   private Calls() {}
 
   static <T> void answer(StreamObserver<T> call, CompletableFuture<T> result) {
-    result.whenComplete(
-        (response, failure) -> {
-          if (failure == null) {
-            call.onNext(response);
-            call.onCompleted();
-          } else {
-            call.onError(status(failure).asRuntimeException());
-          }
-        });
+    result.whenComplete((response, failure) -> {
+      if (failure == null) {
+        call.onNext(response);
+        call.onCompleted();
+      } else {
+        call.onError(status(failure).asRuntimeException());
+      }
+    });
   }
 
   /** Runs the action when a call ends, for whatever reason. It may run twice. */
@@ -91,15 +90,14 @@ final class Calls {
       done.completeExceptionally(e);
       return;
     }
-    next.whenComplete(
-        (again, failure) -> {
-          if (failure != null) {
-            done.completeExceptionally(failure);
-          } else if (again) {
-            resume(step, done);
-          } else {
-            done.complete(null);
-          }
-        });
+    next.whenComplete((again, failure) -> {
+      if (failure != null) {
+        done.completeExceptionally(failure);
+      } else if (again) {
+        resume(step, done);
+      } else {
+        done.complete(null);
+      }
+    });
   }
 }

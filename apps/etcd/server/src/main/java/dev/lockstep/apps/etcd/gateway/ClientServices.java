@@ -62,11 +62,9 @@ final class ClientServices {
             .toList();
     services.stream()
         .flatMap(service -> service.getMethods().stream())
-        .forEach(
-            method ->
-                handlers.put(
-                    method.getMethodDescriptor().getFullMethodName(),
-                    method.getServerCallHandler()));
+        .forEach(method ->
+            handlers.put(
+                method.getMethodDescriptor().getFullMethodName(), method.getServerCallHandler()));
   }
 
   private static WatchGrpc.WatchImplBase watchEndpoint(

@@ -47,12 +47,11 @@ final class ElectionEndpoint extends ElectionGrpc.ElectionImplBase {
         Calls.onEnd(call, waiter::cancel),
         queue
             .acquire(request.getName(), request.getLease(), request.getValue(), waiter)
-            .thenApply(
-                head ->
-                    CampaignResponse.newBuilder()
-                        .setHeader(head.header())
-                        .setLeader(head.key())
-                        .build()));
+            .thenApply(head ->
+                CampaignResponse.newBuilder()
+                    .setHeader(head.header())
+                    .setLeader(head.key())
+                    .build()));
   }
 
   @Override
@@ -65,13 +64,12 @@ final class ElectionEndpoint extends ElectionGrpc.ElectionImplBase {
         call,
         queue
             .replaceValue(request.getLeader(), request.getValue())
-            .thenApply(
-                done -> {
-                  if (!done.getSucceeded()) {
-                    throw Calls.unknown("election: not leader");
-                  }
-                  return ProclaimResponse.newBuilder().setHeader(done.getHeader()).build();
-                }));
+            .thenApply(done -> {
+              if (!done.getSucceeded()) {
+                throw Calls.unknown("election: not leader");
+              }
+              return ProclaimResponse.newBuilder().setHeader(done.getHeader()).build();
+            }));
   }
 
   @Override
@@ -92,13 +90,12 @@ final class ElectionEndpoint extends ElectionGrpc.ElectionImplBase {
     Calls.answer(
         call,
         kv.range(oldest(request))
-            .thenApply(
-                found -> {
-                  if (found.getKvsCount() == 0) {
-                    throw Calls.unknown("election: no leader");
-                  }
-                  return response(found.getHeader(), found.getKvs(0));
-                }));
+            .thenApply(found -> {
+              if (found.getKvsCount() == 0) {
+                throw Calls.unknown("election: no leader");
+              }
+              return response(found.getHeader(), found.getKvs(0));
+            }));
   }
 
   private static RangeRequest oldest(LeaderRequest request) {

@@ -71,11 +71,10 @@ final class EventFetch {
             .setToRevision(upTo);
     CommandOptions options = CommandOptions.newBuilder().setReadsKept(readsKept).build();
     Capacity.Claim reserved = memory.claim(store.identity());
-    return Calls.repeat(
-            () ->
-                store
-                    .readFixed(Command.newBuilder().setEvents(query), options)
-                    .thenApply(reply -> take(reply.getEvents(), query, memory, reserved)))
+    return Calls.repeat(() ->
+            store
+                .readFixed(Command.newBuilder().setEvents(query), options)
+                .thenApply(reply -> take(reply.getEvents(), query, memory, reserved)))
         .whenComplete((done, failure) -> reserved.close());
   }
 

@@ -46,14 +46,13 @@ final class Heartbeat {
 
   /** Brings the next beat forward. For any thread. */
   void hurry() {
-    loop.execute(
-        () -> {
-          if (next != null && next.cancel(false)) {
-            beat();
-          } else {
-            isHurried = true;
-          }
-        });
+    loop.execute(() -> {
+      if (next != null && next.cancel(false)) {
+        beat();
+      } else {
+        isHurried = true;
+      }
+    });
   }
 
   void subscribeIfDue() {

@@ -75,15 +75,14 @@ final class KvEndpoint extends KVGrpc.KVImplBase {
         .assemble(() -> RangeAnswer.read(store, request, null, share))
         .thenApply(
             found -> found.setHeader(identity.header(found.getHeader().getRevision())).build())
-        .exceptionallyCompose(
-            failure -> {
-              if (request.getRevision() > 0 || Calls.error(failure) != EtcdError.COMPACTED) {
-                return CompletableFuture.failedFuture(failure);
-              }
-              return EtcdRule.hasRetention(store.lastStatus()) || restarts == MAX_RESTARTS
-                  ? heldRange(request, share)
-                  : range(request, share, restarts + 1);
-            });
+        .exceptionallyCompose(failure -> {
+          if (request.getRevision() > 0 || Calls.error(failure) != EtcdError.COMPACTED) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          return EtcdRule.hasRetention(store.lastStatus()) || restarts == MAX_RESTARTS
+              ? heldRange(request, share)
+              : range(request, share, restarts + 1);
+        });
   }
 
   private CompletableFuture<RangeResponse> heldRange(
@@ -139,14 +138,12 @@ final class KvEndpoint extends KVGrpc.KVImplBase {
     return store
         .read(Command.newBuilder().setTxn(request), DEFERS)
         .exceptionallyCompose(failure -> explain(request, failure))
-        .thenCompose(
-            reply ->
-                complete(request, reply, share)
-                    .exceptionallyCompose(
-                        failure ->
-                            Calls.error(failure) == EtcdError.COMPACTED
-                                ? ordered(request, share)
-                                : CompletableFuture.failedFuture(failure)));
+        .thenCompose(reply ->
+            complete(request, reply, share)
+                .exceptionallyCompose(failure ->
+                    Calls.error(failure) == EtcdError.COMPACTED
+                        ? ordered(request, share)
+                        : CompletableFuture.failedFuture(failure)));
   }
 
   /** The store keeps the versions for the deferred reads, whatever is compacted meanwhile. */
@@ -154,16 +151,12 @@ final class KvEndpoint extends KVGrpc.KVImplBase {
     return store
         .write(Command.newBuilder().setTxn(request), HOLDS)
         .exceptionallyCompose(failure -> explain(request, failure))
-        .thenCompose(
-            reply ->
-                complete(request, reply, share)
-                    .whenComplete((done, failure) -> release(reply.getHold()))
-                    .exceptionallyCompose(
-                        failure ->
-                            CompletableFuture.failedFuture(
-                                RequestChecks.isReadOnly(request)
-                                    ? failure
-                                    : answerLost(failure))));
+        .thenCompose(reply ->
+            complete(request, reply, share)
+                .whenComplete((done, failure) -> release(reply.getHold()))
+                .exceptionallyCompose(failure ->
+                    CompletableFuture.failedFuture(
+                        RequestChecks.isReadOnly(request) ? failure : answerLost(failure))));
   }
 
   /** etcd's text blames the request, also where the data is too large for the first rules. */
@@ -197,13 +190,12 @@ final class KvEndpoint extends KVGrpc.KVImplBase {
   private CompletableFuture<TxnResponse> complete(
       TxnRequest request, Reply reply, AnswerMemory.Share share) {
     TxnResponse partial = reply.getTxn().toBuilder().setHeader(identity.header(reply)).build();
-    return share.assemble(
-        () -> {
-          share.charge(reply.getSerializedSize());
-          return reply.getDeferredCount() == 0
-              ? CompletableFuture.completedFuture(partial)
-              : DeferredReads.complete(store, request, partial, reply.getDeferredList(), share);
-        });
+    return share.assemble(() -> {
+      share.charge(reply.getSerializedSize());
+      return reply.getDeferredCount() == 0
+          ? CompletableFuture.completedFuture(partial)
+          : DeferredReads.complete(store, request, partial, reply.getDeferredList(), share);
+    });
   }
 
   @Override
@@ -213,9 +205,8 @@ final class KvEndpoint extends KVGrpc.KVImplBase {
         store
             .write(Command.newBuilder().setCompact(request))
             .thenCompose(reply -> sweep(request.getPhysical()).thenApply(done -> reply))
-            .thenApply(
-                reply ->
-                    CompactionResponse.newBuilder().setHeader(identity.header(reply)).build()));
+            .thenApply(reply ->
+                CompactionResponse.newBuilder().setHeader(identity.header(reply)).build()));
   }
 
   /** The store frees compacted versions only in batches, so somebody has to cause some. */
@@ -224,10 +215,9 @@ final class KvEndpoint extends KVGrpc.KVImplBase {
       heartbeat.hurry();
       return CompletableFuture.completedFuture(null);
     }
-    return Calls.repeat(
-        () ->
-            store
-                .write(Command.newBuilder().setTick(Tick.getDefaultInstance()))
-                .thenApply(reply -> reply.getStatus().getSweeping()));
+    return Calls.repeat(() ->
+        store
+            .write(Command.newBuilder().setTick(Tick.getDefaultInstance()))
+            .thenApply(reply -> reply.getStatus().getSweeping()));
   }
 }

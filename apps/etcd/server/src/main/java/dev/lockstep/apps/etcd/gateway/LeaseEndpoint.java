@@ -42,13 +42,12 @@ final class LeaseEndpoint extends LeaseGrpc.LeaseImplBase {
   CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {
     return store
         .write(Command.newBuilder().setGrant(request))
-        .thenApply(
-            reply ->
-                LeaseGrantResponse.newBuilder()
-                    .setHeader(identity.header(reply))
-                    .setId(reply.getLease().getId())
-                    .setTtl(reply.getLease().getTtl())
-                    .build());
+        .thenApply(reply ->
+            LeaseGrantResponse.newBuilder()
+                .setHeader(identity.header(reply))
+                .setId(reply.getLease().getId())
+                .setTtl(reply.getLease().getTtl())
+                .build());
   }
 
   @Override
@@ -57,9 +56,8 @@ final class LeaseEndpoint extends LeaseGrpc.LeaseImplBase {
         call,
         store
             .write(Command.newBuilder().setRevoke(request))
-            .thenApply(
-                reply ->
-                    LeaseRevokeResponse.newBuilder().setHeader(identity.header(reply)).build()));
+            .thenApply(reply ->
+                LeaseRevokeResponse.newBuilder().setHeader(identity.header(reply)).build()));
   }
 
   /** Ordered, because the lease clock is as old as the last batch. */

@@ -30,12 +30,11 @@ final class LockEndpoint extends LockGrpc.LockImplBase {
         Calls.onEnd(call, waiter::cancel),
         queue
             .acquire(request.getName(), request.getLease(), ByteString.EMPTY, waiter)
-            .thenApply(
-                head ->
-                    LockResponse.newBuilder()
-                        .setHeader(head.header())
-                        .setKey(head.key().getKey())
-                        .build()));
+            .thenApply(head ->
+                LockResponse.newBuilder()
+                    .setHeader(head.header())
+                    .setKey(head.key().getKey())
+                    .build()));
   }
 
   @Override

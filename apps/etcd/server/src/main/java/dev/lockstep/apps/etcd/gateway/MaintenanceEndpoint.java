@@ -45,21 +45,19 @@ final class MaintenanceEndpoint extends MaintenanceGrpc.MaintenanceImplBase {
         call,
         store
             .status()
-            .thenApply(
-                reply ->
-                    StatusResponse.newBuilder()
-                        .setHeader(identity.header(reply))
-                        .setVersion(VERSION)
-                        .setDbSize(reply.getStatus().getUsedBytes())
-                        .setDbSizeInUse(reply.getStatus().getUsedBytes())
-                        .setDbSizeQuota(reply.getStatus().getQuotaBytes())
-                        .addAllErrors(
-                            alarms(reply).stream().map(MaintenanceEndpoint::text).toList())
-                        .setLeader(identity.memberId())
-                        .setRaftIndex(reply.getRevision())
-                        .setRaftAppliedIndex(reply.getRevision())
-                        .setRaftTerm(Identity.TERM)
-                        .build()));
+            .thenApply(reply ->
+                StatusResponse.newBuilder()
+                    .setHeader(identity.header(reply))
+                    .setVersion(VERSION)
+                    .setDbSize(reply.getStatus().getUsedBytes())
+                    .setDbSizeInUse(reply.getStatus().getUsedBytes())
+                    .setDbSizeQuota(reply.getStatus().getQuotaBytes())
+                    .addAllErrors(alarms(reply).stream().map(MaintenanceEndpoint::text).toList())
+                    .setLeader(identity.memberId())
+                    .setRaftIndex(reply.getRevision())
+                    .setRaftAppliedIndex(reply.getRevision())
+                    .setRaftTerm(Identity.TERM)
+                    .build()));
   }
 
   private List<AlarmMember> alarms(Reply reply) {
@@ -93,12 +91,11 @@ final class MaintenanceEndpoint extends MaintenanceGrpc.MaintenanceImplBase {
         call,
         store
             .status()
-            .thenApply(
-                reply ->
-                    AlarmResponse.newBuilder()
-                        .setHeader(identity.header(reply))
-                        .addAllAlarms(lists ? alarms(reply) : List.of())
-                        .build()));
+            .thenApply(reply ->
+                AlarmResponse.newBuilder()
+                    .setHeader(identity.header(reply))
+                    .addAllAlarms(lists ? alarms(reply) : List.of())
+                    .build()));
   }
 
   /** A gateway has no data, and a file that looked like etcd's snapshot could not be restored. */
@@ -118,12 +115,11 @@ final class MaintenanceEndpoint extends MaintenanceGrpc.MaintenanceImplBase {
         store
             .status()
             .thenCompose(status -> checksum(0, status))
-            .thenApply(
-                sum ->
-                    HashResponse.newBuilder()
-                        .setHeader(sum.getHeader())
-                        .setHash(sum.getHash())
-                        .build()));
+            .thenApply(sum ->
+                HashResponse.newBuilder()
+                    .setHeader(sum.getHeader())
+                    .setHash(sum.getHash())
+                    .build()));
   }
 
   @Override
@@ -161,13 +157,12 @@ final class MaintenanceEndpoint extends MaintenanceGrpc.MaintenanceImplBase {
               page.getKvsList().forEach(kv -> hash.update(kv.toByteArray()));
               return CompletableFuture.completedFuture(true);
             })
-        .thenApply(
-            current ->
-                HashKVResponse.newBuilder()
-                    .setHeader(identity.header(current))
-                    .setHash((int) hash.getValue())
-                    .setHashRevision(revision)
-                    .setCompactRevision(status.getStatus().getCompactRevision())
-                    .build());
+        .thenApply(current ->
+            HashKVResponse.newBuilder()
+                .setHeader(identity.header(current))
+                .setHash((int) hash.getValue())
+                .setHashRevision(revision)
+                .setCompactRevision(status.getStatus().getCompactRevision())
+                .build());
   }
 }

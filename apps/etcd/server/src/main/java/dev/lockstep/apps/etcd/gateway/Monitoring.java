@@ -70,13 +70,12 @@ final class Monitoring implements Probes, ServerInterceptor {
     return store
         .status()
         .thenApply(Reply::getStatus)
-        .thenApply(
-            status -> {
-              if (status.getImporting()) {
-                return "IMPORT NOT FINISHED";
-              }
-              return withAlarms && store.isFull(status) ? "ALARM NOSPACE" : "";
-            })
+        .thenApply(status -> {
+          if (status.getImporting()) {
+            return "IMPORT NOT FINISHED";
+          }
+          return withAlarms && store.isFull(status) ? "ALARM NOSPACE" : "";
+        })
         .orTimeout(HEALTH_SECONDS, TimeUnit.SECONDS)
         .exceptionally(failure -> "RAFT NO LEADER");
   }

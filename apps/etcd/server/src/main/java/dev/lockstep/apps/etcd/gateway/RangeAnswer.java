@@ -46,12 +46,11 @@ final class RangeAnswer {
       return answer;
     }
     RangeAnswer sorted = new RangeAnswer(request, memory, true);
-    return answer.exceptionallyCompose(
-        failure ->
-            Calls.error(failure) == EtcdError.TOO_LARGE
-                ? PagedRange.read(store, sorted.byKey(), deferred, sorted::take)
-                    .thenApply(sorted::response)
-                : CompletableFuture.failedFuture(failure));
+    return answer.exceptionallyCompose(failure ->
+        Calls.error(failure) == EtcdError.TOO_LARGE
+            ? PagedRange.read(store, sorted.byKey(), deferred, sorted::take)
+                .thenApply(sorted::response)
+            : CompletableFuture.failedFuture(failure));
   }
 
   /** The request for all records that take part in the sorting. */

@@ -194,18 +194,17 @@ public final class StoreClient {
     private void send() {
       attempts++;
       (isOrdered ? invoker.invokeOrderedAsync(command) : invoker.invokeUnorderedAsync(command))
-          .whenComplete(
-              (bytes, failure) -> {
-                try {
-                  if (failure == null) {
-                    answered(Reply.parseFrom(bytes));
-                  } else {
-                    unanswered(Calls.cause(failure));
-                  }
-                } catch (InvalidProtocolBufferException | RuntimeException e) {
-                  fail(e);
-                }
-              });
+          .whenComplete((bytes, failure) -> {
+            try {
+              if (failure == null) {
+                answered(Reply.parseFrom(bytes));
+              } else {
+                unanswered(Calls.cause(failure));
+              }
+            } catch (InvalidProtocolBufferException | RuntimeException e) {
+              fail(e);
+            }
+          });
     }
 
     private void answered(Reply reply) {

@@ -81,18 +81,16 @@ final class WaitQueue {
             .build();
     LeaderKey.Builder own = LeaderKey.newBuilder().setName(name).setKey(key).setLease(lease);
     return kv.txn(join)
-        .thenCompose(
-            joined -> {
-              if (joined.getSucceeded()) {
-                return awaitHead(
-                    own.setRev(joined.getHeader().getRevision()).build(), waiter, true);
-              }
-              KeyValue existing = joined.getResponses(0).getRange().getKvs(0);
-              LeaderKey again = own.setRev(existing.getCreateRevision()).build();
-              return existing.getValue().equals(value)
-                  ? awaitHead(again, waiter, false)
-                  : replaceValue(again, value).thenCompose(put -> awaitHead(again, waiter, false));
-            });
+        .thenCompose(joined -> {
+          if (joined.getSucceeded()) {
+            return awaitHead(own.setRev(joined.getHeader().getRevision()).build(), waiter, true);
+          }
+          KeyValue existing = joined.getResponses(0).getRange().getKvs(0);
+          LeaderKey again = own.setRev(existing.getCreateRevision()).build();
+          return existing.getValue().equals(value)
+              ? awaitHead(again, waiter, false)
+              : replaceValue(again, value).thenCompose(put -> awaitHead(again, waiter, false));
+        });
   }
 
   /** A call that did not create the key never deletes it: an earlier call may hold the lock. */
@@ -107,11 +105,10 @@ final class WaitQueue {
             .build();
     CompletableFuture<Head> head = new CompletableFuture<>();
     Calls.repeat(() -> kv.txn(look).thenCompose(seen -> step(own, seen, waiter, head)))
-        .exceptionallyCompose(
-            failure ->
-                (isCreator ? leave(own) : CompletableFuture.completedFuture(null))
-                    .handle((left, alsoFailed) -> head.completeExceptionally(failure))
-                    .thenApply(done -> null));
+        .exceptionallyCompose(failure ->
+            (isCreator ? leave(own) : CompletableFuture.completedFuture(null))
+                .handle((left, alsoFailed) -> head.completeExceptionally(failure))
+                .thenApply(done -> null));
     return head;
   }
 

@@ -35,10 +35,9 @@ final class Waiter {
     if (isCancelled) {
       events.cancel(false);
     }
-    return events.exceptionallyCompose(
-        failure ->
-            Calls.error(failure) == EtcdError.COMPACTED
-                ? CompletableFuture.completedFuture(List.of())
-                : CompletableFuture.failedFuture(failure));
+    return events.exceptionallyCompose(failure ->
+        Calls.error(failure) == EtcdError.COMPACTED
+            ? CompletableFuture.completedFuture(List.of())
+            : CompletableFuture.failedFuture(failure));
   }
 }

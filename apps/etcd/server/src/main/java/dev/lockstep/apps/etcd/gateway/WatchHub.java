@@ -143,12 +143,11 @@ final class WatchHub {
   /** For any thread. */
   void wake() {
     if (count > 0 && isWaking.compareAndSet(false, true)) {
-      loop.execute(
-          () -> {
-            isWaking.set(false);
-            catchUp();
-            startReads();
-          });
+      loop.execute(() -> {
+        isWaking.set(false);
+        catchUp();
+        startReads();
+      });
     }
   }
 
@@ -275,17 +274,16 @@ final class WatchHub {
     page.getDeniedSpansList()
         .forEach(i -> cancel(fetch, spans.get(i), EtcdError.PERMISSION_DENIED));
     store.confirm(page.getNextRevision() - 1);
-    fetch.watchers.forEach(
-        (span, group) -> {
-          List<Event> events = fetch.eventsOf(span);
-          for (Watcher watcher : group) {
-            if (watcher.next < page.getCompactRevision()) {
-              cancel(watcher, EtcdError.COMPACTED, page.getCompactRevision());
-            } else if (watcher.next < page.getNextRevision() && watchers.all().contains(watcher)) {
-              advance(watcher, watcher.select(events), page.getNextRevision(), upTo);
-            }
-          }
-        });
+    fetch.watchers.forEach((span, group) -> {
+      List<Event> events = fetch.eventsOf(span);
+      for (Watcher watcher : group) {
+        if (watcher.next < page.getCompactRevision()) {
+          cancel(watcher, EtcdError.COMPACTED, page.getCompactRevision());
+        } else if (watcher.next < page.getNextRevision() && watchers.all().contains(watcher)) {
+          advance(watcher, watcher.select(events), page.getNextRevision(), upTo);
+        }
+      }
+    });
   }
 
   private static void advance(Watcher watcher, List<Event> events, long next, long upTo) {
@@ -343,15 +341,14 @@ final class WatchHub {
           }
         };
     Watcher watcher = new Watcher(request, request.getStartRevision(), sink);
-    loop.execute(
-        () -> {
-          try {
-            add(watcher, watcher.next > store.revision());
-            result.whenCompleteAsync((events, failure) -> remove(watcher), loop);
-          } catch (EtcdException e) {
-            result.completeExceptionally(e);
-          }
-        });
+    loop.execute(() -> {
+      try {
+        add(watcher, watcher.next > store.revision());
+        result.whenCompleteAsync((events, failure) -> remove(watcher), loop);
+      } catch (EtcdException e) {
+        result.completeExceptionally(e);
+      }
+    });
     return result;
   }
 }

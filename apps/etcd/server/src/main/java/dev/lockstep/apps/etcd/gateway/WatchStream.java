@@ -94,19 +94,18 @@ final class WatchStream implements StreamObserver<WatchRequest>, Watcher.Sink {
 
   @Override
   public void onNext(WatchRequest request) {
-    loop.execute(
-        () -> {
-          if (request.hasCreate()) {
-            create(request.getCreate());
-            return;
-          } else if (request.hasCancel()) {
-            cancel(request.getCancel().getWatchId());
-          } else if (request.hasProgress() && progressWanted == 0 && !isOver) {
-            hub.follow(this, true);
-            progressWanted = Math.max(1, store.revision());
-          }
-          requestDone();
-        });
+    loop.execute(() -> {
+      if (request.hasCreate()) {
+        create(request.getCreate());
+        return;
+      } else if (request.hasCancel()) {
+        cancel(request.getCancel().getWatchId());
+      } else if (request.hasProgress() && progressWanted == 0 && !isOver) {
+        hub.follow(this, true);
+        progressWanted = Math.max(1, store.revision());
+      }
+      requestDone();
+    });
   }
 
   @Override

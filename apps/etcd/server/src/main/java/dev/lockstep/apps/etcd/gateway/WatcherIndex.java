@@ -52,14 +52,13 @@ final class WatcherIndex {
     byte[] bytes = key.toByteArray();
     filed
         .headMap(key.size(), true)
-        .forEach(
-            (length, prefixes) -> {
-              for (Watcher watcher : prefixes.getOrDefault(key.substring(0, length), Set.of())) {
-                if (watcher.range.contains(bytes)) {
-                  action.accept(watcher);
-                }
-              }
-            });
+        .forEach((length, prefixes) -> {
+          for (Watcher watcher : prefixes.getOrDefault(key.substring(0, length), Set.of())) {
+            if (watcher.range.contains(bytes)) {
+              action.accept(watcher);
+            }
+          }
+        });
   }
 
   private static ByteString sharedPrefix(KeySpan span) {

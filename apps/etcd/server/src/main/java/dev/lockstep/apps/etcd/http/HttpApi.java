@@ -159,14 +159,11 @@ public final class HttpApi implements AutoCloseable {
         query.contains("serializable=true")
             ? CompletableFuture.completedFuture("")
             : probes.trouble(!query.contains("exclude=NOSPACE"));
-    trouble.thenAccept(
-        reason -> {
-          JsonObject json =
-              new JsonObject()
-                  .put("health", String.valueOf(reason.isEmpty()))
-                  .put("reason", reason);
-          send(request, reason.isEmpty() ? 200 : 503, TEXT, json.encode());
-        });
+    trouble.thenAccept(reason -> {
+      JsonObject json =
+          new JsonObject().put("health", String.valueOf(reason.isEmpty())).put("reason", reason);
+      send(request, reason.isEmpty() ? 200 : 503, TEXT, json.encode());
+    });
   }
 
   private void check(HttpServerRequest request, String path) {

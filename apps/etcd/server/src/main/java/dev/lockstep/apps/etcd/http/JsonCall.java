@@ -122,11 +122,10 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
         .handler(bytes -> run(() -> take(bytes)))
         .endHandler(end -> run(this::endBody))
         .exceptionHandler(failure -> finish(false));
-    run(
-        () -> {
-          listener = handler.startCall(this, headers);
-          listener.onReady();
-        });
+    run(() -> {
+      listener = handler.startCall(this, headers);
+      listener.onReady();
+    });
   }
 
   /** Whether there is room for the body up to here. */
@@ -214,11 +213,10 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
 
   @Override
   public void request(int count) {
-    later(
-        () -> {
-          demand += count;
-          deliver();
-        });
+    later(() -> {
+      demand += count;
+      deliver();
+    });
   }
 
   /** The status of the response is known only with the first message. */
@@ -229,20 +227,18 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
   public void sendMessage(R sent) {
     Message message = (Message) sent;
     unsentBytes.addAndGet(message.getSerializedSize());
-    later(
-        () -> {
-          outbox.add(message);
-          flush();
-        });
+    later(() -> {
+      outbox.add(message);
+      flush();
+    });
   }
 
   @Override
   public void close(Status status, Metadata trailers) {
-    later(
-        () -> {
-          outcome = status;
-          flush();
-        });
+    later(() -> {
+      outcome = status;
+      flush();
+    });
   }
 
   private void flush() {

@@ -57,19 +57,18 @@ final class Relay extends ChannelInboundHandlerAdapter {
             .connect(address);
     Channel channel = connecting.channel();
     client.channel().closeFuture().addListener(closed -> channel.close());
-    connecting.addListener(
-        connected -> {
-          if (!connected.isSuccess()) {
-            client.close();
-            return;
-          }
-          Runnable forget = http.admit((InetSocketAddress) channel.localAddress(), source);
-          channel.closeFuture().addListener(closed -> forget.run());
-          server = channel;
-          early.forEach(channel::writeAndFlush);
-          early.clear();
-          client.channel().config().setAutoRead(channel.isWritable());
-        });
+    connecting.addListener(connected -> {
+      if (!connected.isSuccess()) {
+        client.close();
+        return;
+      }
+      Runnable forget = http.admit((InetSocketAddress) channel.localAddress(), source);
+      channel.closeFuture().addListener(closed -> forget.run());
+      server = channel;
+      early.forEach(channel::writeAndFlush);
+      early.clear();
+      client.channel().config().setAutoRead(channel.isWritable());
+    });
   }
 
   @Override

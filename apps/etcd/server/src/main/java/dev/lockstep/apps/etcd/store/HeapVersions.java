@@ -80,13 +80,12 @@ final class HeapVersions implements Versions {
 
   @Override
   public void forEachLeased(Consumer<Version> action) {
-    live.scan(
-        (key, version) -> {
-          if (version.lease != 0) {
-            action.accept(version);
-          }
-          return true;
-        });
+    live.scan((key, version) -> {
+      if (version.lease != 0) {
+        action.accept(version);
+      }
+      return true;
+    });
   }
 
   @Override
@@ -122,17 +121,16 @@ final class HeapVersions implements Versions {
       out.i64(frozen.size());
       out.i64(oldest.mod);
       out.i64(oldest.index);
-      frozen.scan(
-          (same, version) -> {
-            out.bytes(version.key);
-            out.bytes(version.value);
-            out.i64(version.create);
-            out.i64(version.mod);
-            out.i64(version.index);
-            out.i64(version.count);
-            out.i64(version.lease);
-            return true;
-          });
+      frozen.scan((same, version) -> {
+        out.bytes(version.key);
+        out.bytes(version.value);
+        out.i64(version.create);
+        out.i64(version.mod);
+        out.i64(version.index);
+        out.i64(version.count);
+        out.i64(version.lease);
+        return true;
+      });
     };
   }
 

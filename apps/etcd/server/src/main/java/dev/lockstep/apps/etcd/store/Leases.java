@@ -174,15 +174,14 @@ final class Leases {
       out.i64(now);
       out.i64(timestamp);
       out.i64(frozen.size());
-      frozen.scan(
-          (id, lease) -> {
-            out.i64(id);
-            out.i64(lease.ttl());
-            out.i64(lease.deadline());
-            out.i64(lease.owner().getMostSignificantBits());
-            out.i64(lease.owner().getLeastSignificantBits());
-            return true;
-          });
+      frozen.scan((id, lease) -> {
+        out.i64(id);
+        out.i64(lease.ttl());
+        out.i64(lease.deadline());
+        out.i64(lease.owner().getMostSignificantBits());
+        out.i64(lease.owner().getLeastSignificantBits());
+        return true;
+      });
     };
   }
 

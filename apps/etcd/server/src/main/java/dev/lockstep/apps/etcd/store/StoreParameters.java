@@ -103,9 +103,8 @@ public final class StoreParameters {
     return Units.SIZE
         .parse(text.strip())
         .filter(bytes -> bytes > 0)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    name + " is '" + text + "' but must be a size like " + DEFAULT_QUOTA));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                name + " is '" + text + "' but must be a size like " + DEFAULT_QUOTA));
   }
 }

@@ -39,30 +39,24 @@ final class Accusations {
   /** Returns, for each accused replica, what each accuser has received from it. */
   Map<Integer, SortedMap<Integer, String>> update(
       Set<Integer> replicas, Map<Integer, Report> reports) {
-    reports.forEach(
-        (id, report) -> {
-          String start = starts.put(id, report.text("started"));
-          if (start != null && !start.equals(report.text("started"))) {
-            byAccused.remove(id);
+    reports.forEach((id, report) -> {
+      String start = starts.put(id, report.text("started"));
+      if (start != null && !start.equals(report.text("started"))) {
+        byAccused.remove(id);
+      }
+    });
+    reports.forEach((accuser, report) -> {
+      Report earlier = before.getOrDefault(accuser, report);
+      for (int accused : replicas) {
+        OFFENCES.forEach((event, words) -> {
+          if (accused != accuser
+              && !earlier.metrics().isEmpty()
+              && report.metric(event + "/" + accused) > earlier.metric(event + "/" + accused)) {
+            byAccused.computeIfAbsent(accused, key -> new TreeMap<>()).putIfAbsent(accuser, words);
           }
         });
-    reports.forEach(
-        (accuser, report) -> {
-          Report earlier = before.getOrDefault(accuser, report);
-          for (int accused : replicas) {
-            OFFENCES.forEach(
-                (event, words) -> {
-                  if (accused != accuser
-                      && !earlier.metrics().isEmpty()
-                      && report.metric(event + "/" + accused)
-                          > earlier.metric(event + "/" + accused)) {
-                    byAccused
-                        .computeIfAbsent(accused, key -> new TreeMap<>())
-                        .putIfAbsent(accuser, words);
-                  }
-                });
-          }
-        });
+      }
+    });
     before = reports;
     return byAccused;
   }
@@ -70,9 +64,8 @@ final class Accusations {
   /** The replicas that more than f members accuse. */
   Set<Integer> convicted(View view) {
     return byAccused.entrySet().stream()
-        .filter(
-            each ->
-                each.getValue().keySet().stream().filter(view::contains).count() > view.faults())
+        .filter(each ->
+            each.getValue().keySet().stream().filter(view::contains).count() > view.faults())
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }

@@ -54,14 +54,13 @@ public final class ConsoleServer implements AutoCloseable {
     routes.add(
         Route.get("/api/state", "getState", "All that the page shows.")
             .query("after", long.class, "The time of the last sample that the page has.")
-            .async(
-                request -> {
-                  viewed.countDown();
-                  return completedFuture(
-                      Response.json(
-                          monitor.snapshot(
-                              request.queryNumber("after", 0, Long.MAX_VALUE).orElse(0L))));
-                }));
+            .async(request -> {
+              viewed.countDown();
+              return completedFuture(
+                  Response.json(
+                      monitor.snapshot(
+                          request.queryNumber("after", 0, Long.MAX_VALUE).orElse(0L))));
+            }));
     routes.add(file("/", "index.html"));
     routes.add(file("/uplot.js", UPLOT + "uPlot.iife.min.js"));
     routes.add(file("/uplot.css", UPLOT + "uPlot.min.css"));

@@ -30,19 +30,16 @@ record Report(JsonNode status, Map<String, Double> metrics, long nanos) {
     Map<String, Double> metrics = new HashMap<>();
     text.lines()
         .filter(line -> line.startsWith("lockstep_") && line.length() < TEXT_MAX)
-        .forEach(
-            line -> {
-              int space = line.lastIndexOf(' ');
-              String value = line.substring(space + 1);
-              if (space > 0 && value.matches("[0-9]{1,19}(\\.[0-9]+)?(E[0-9]{1,2})?")) {
-                Matcher event = EVENT.matcher(line);
-                metrics.put(
-                    event.matches()
-                        ? event.group(1) + "/" + event.group(2)
-                        : line.split("[{ ]", 2)[0],
-                    Double.parseDouble(value));
-              }
-            });
+        .forEach(line -> {
+          int space = line.lastIndexOf(' ');
+          String value = line.substring(space + 1);
+          if (space > 0 && value.matches("[0-9]{1,19}(\\.[0-9]+)?(E[0-9]{1,2})?")) {
+            Matcher event = EVENT.matcher(line);
+            metrics.put(
+                event.matches() ? event.group(1) + "/" + event.group(2) : line.split("[{ ]", 2)[0],
+                Double.parseDouble(value));
+          }
+        });
     return metrics;
   }
 

@@ -47,9 +47,8 @@ record Roster(
     Map<Integer, String> sites = new TreeMap<>();
     directory
         .group()
-        .forEach(
-            member ->
-                sites.put(member.id(), wan == null ? member.host() : wan.siteOf(member.id())));
+        .forEach(member ->
+            sites.put(member.id(), wan == null ? member.host() : wan.siteOf(member.id())));
     sites.putAll(givenSites);
     return new Roster(
         directory.cluster().name(),

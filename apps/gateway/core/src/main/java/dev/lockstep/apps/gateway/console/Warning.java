@@ -43,9 +43,8 @@ record Warning(boolean serious, String text, String remedy) {
         reporters.computeIfAbsent(each, any -> new LinkedHashSet<>()).add(replica.id());
       }
     }
-    reporters.forEach(
-        (each, ids) ->
-            all.add(new Warning(each.serious, named(ids) + ": " + each.text, each.remedy)));
+    reporters.forEach((each, ids) ->
+        all.add(new Warning(each.serious, named(ids) + ": " + each.text, each.remedy)));
     if (reports.values().stream().map(each -> each.text("version")).distinct().count() > 1) {
       all.add(
           new Warning(

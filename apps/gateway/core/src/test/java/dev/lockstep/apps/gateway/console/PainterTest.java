@@ -46,13 +46,12 @@ class PainterTest {
 
   private void stop(int replica) {
     statuses.remove(replica);
-    statuses.forEach(
-        (id, status) -> {
-          status.put("spare", Math.max(-1, statuses.size() - 3));
-          statuses.keySet().stream()
-              .filter(other -> !other.equals(id))
-              .forEach(status.putArray("available")::add);
-        });
+    statuses.forEach((id, status) -> {
+      status.put("spare", Math.max(-1, statuses.size() - 3));
+      statuses.keySet().stream()
+          .filter(other -> !other.equals(id))
+          .forEach(status.putArray("available")::add);
+    });
   }
 
   private void allReport(String code, String severity) {
@@ -68,9 +67,8 @@ class PainterTest {
 
   private Picture look() {
     Map<Integer, Report> reports = new TreeMap<>();
-    statuses.forEach(
-        (id, status) ->
-            reports.put(id, new Report(status.deepCopy(), metrics.getOrDefault(id, Map.of()), 0)));
+    statuses.forEach((id, status) ->
+        reports.put(id, new Report(status.deepCopy(), metrics.getOrDefault(id, Map.of()), 0)));
     Map<Integer, SortedMap<Integer, String>> accused = accusations.update(Set.copyOf(IDS), reports);
     Map<Integer, InetSocketAddress> admins = Map.of(0, InetSocketAddress.createUnresolved("a", 1));
     Roster roster = new Roster("g", "id", VIEW, hasClient, admins, Map.of());

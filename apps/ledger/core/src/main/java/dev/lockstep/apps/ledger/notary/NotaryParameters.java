@@ -82,9 +82,8 @@ public record NotaryParameters(long states, SortedMap<UUID, Long> clients) {
 
   Encoder encodeTo(Encoder out) {
     out.i64(states).i32(clients.size());
-    clients.forEach(
-        (id, quota) ->
-            out.i64(id.getMostSignificantBits()).i64(id.getLeastSignificantBits()).i64(quota));
+    clients.forEach((id, quota) ->
+        out.i64(id.getMostSignificantBits()).i64(id.getLeastSignificantBits()).i64(quota));
     return out;
   }
 

@@ -186,11 +186,10 @@ public final class NotaryService
     return NotaryChange.of(command)
         .filter(change -> context.isOrdered() && change.serial() == serial + 1)
         .filter(change -> change instanceof NotaryChange.Limits || hold.holds(context.instance()))
-        .filter(
-            change ->
-                approvals.isApproved(
-                    change.statement(),
-                    Arrays.copyOfRange(command, change.statement().length, command.length)))
+        .filter(change ->
+            approvals.isApproved(
+                change.statement(),
+                Arrays.copyOfRange(command, change.statement().length, command.length)))
         .orElse(null);
   }
 

@@ -129,15 +129,14 @@ class NotaryRaceTest {
       Map<StateRef, TxId> consumers = new HashMap<>();
       List<Receipt> current = new ArrayList<>();
       List<Receipt> earlier = new ArrayList<>();
-      receipts.forEach(
-          (transaction, receipt) -> {
-            boolean isEarlier = receipt.toString().contains("replica-2 ");
-            transaction.verify(receipt, isEarlier ? first : newest);
-            (isEarlier ? earlier : current).add(receipt);
-            transaction
-                .inputs()
-                .forEach(input -> assertThat(consumers.put(input, transaction.id())).isNull());
-          });
+      receipts.forEach((transaction, receipt) -> {
+        boolean isEarlier = receipt.toString().contains("replica-2 ");
+        transaction.verify(receipt, isEarlier ? first : newest);
+        (isEarlier ? earlier : current).add(receipt);
+        transaction
+            .inputs()
+            .forEach(input -> assertThat(consumers.put(input, transaction.id())).isNull());
+      });
       assertThat(conflicts.get()).isGreaterThan(300);
       assertThat(consumers).hasSizeGreaterThan(STATES / 5);
 

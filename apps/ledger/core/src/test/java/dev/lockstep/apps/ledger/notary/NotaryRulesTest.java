@@ -167,9 +167,8 @@ class NotaryRulesTest {
       bad.add(ByteBuffer.wrap(good.clone()).putInt(good.length - 8, secondIndex).array());
     }
     bad.add(ByteBuffer.wrap(good.clone()).putLong(34, Long.MAX_VALUE).array()); // an empty window
-    bad.forEach(
-        command ->
-            assertThat(notary.executeOrdered(command, at(1, ALICE))).isEqualTo(MALFORMED.alone()));
+    bad.forEach(command ->
+        assertThat(notary.executeOrdered(command, at(1, ALICE))).isEqualTo(MALFORMED.alone()));
     assertThat(notary.executeUnordered(good, new TestContexts().unordered()))
         .isEqualTo(MALFORMED.alone());
     assertThat(snapshot()).isEqualTo(before);

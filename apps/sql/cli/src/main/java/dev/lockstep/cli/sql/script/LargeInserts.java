@@ -142,11 +142,10 @@ final class LargeInserts {
     }
     return UNICODE_ESCAPE
         .matcher(body)
-        .replaceAll(
-            escape -> {
-              String digits = escape.group(escape.group(1) == null ? 2 : 1);
-              return Matcher.quoteReplacement(
-                  digits == null ? "\\" : Character.toString(Integer.parseInt(digits, 16)));
-            });
+        .replaceAll(escape -> {
+          String digits = escape.group(escape.group(1) == null ? 2 : 1);
+          return Matcher.quoteReplacement(
+              digits == null ? "\\" : Character.toString(Integer.parseInt(digits, 16)));
+        });
   }
 }

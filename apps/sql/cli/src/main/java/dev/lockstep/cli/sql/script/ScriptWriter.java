@@ -48,10 +48,10 @@ public final class ScriptWriter {
     out.write(BEGINNING + "PostgreSQL\n");
     out.write(
         """
-          SET client_encoding = 'UTF8';
-          SET standard_conforming_strings = on;
-          SET check_function_bodies = false;
-          """);
+        SET client_encoding = 'UTF8';
+        SET standard_conforming_strings = on;
+        SET check_function_bodies = false;
+        """);
     boolean more = true;
     while (more) {
       more = copy(connection, ExportRequest.NEXT);

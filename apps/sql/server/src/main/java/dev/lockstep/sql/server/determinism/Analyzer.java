@@ -132,12 +132,11 @@ public final class Analyzer {
     Tokens tokens = Tokens.of(statement.sql());
     List<Tokens.Edit> operators =
         IntStream.range(0, tokens.size())
-            .filter(
-                i ->
-                    tokens.is(i, Token.Kind.PARAMETER)
-                        && (tokens.is(i + 1, Token.Kind.STRING)
-                            || tokens.isName(i + 1)
-                            || tokens.is(i + 1, "|", "&", "(")))
+            .filter(i ->
+                tokens.is(i, Token.Kind.PARAMETER)
+                    && (tokens.is(i + 1, Token.Kind.STRING)
+                        || tokens.isName(i + 1)
+                        || tokens.is(i + 1, "|", "&", "(")))
             .mapToObj(i -> tokens.append(i, "?"))
             .toList();
     return analyze(inSchema, tokens.with(operators));
@@ -375,11 +374,10 @@ public final class Analyzer {
                 && code.ofWrite(write.table.qualified(), true).traits.contains(Trait.DRAWS))
             || (write != null
                 && schema.expressions().stream()
-                    .anyMatch(
-                        each ->
-                            each.onUpdate()
-                                && write.uses(each)
-                                && code.of(each).traits.contains(Trait.DRAWS)));
+                    .anyMatch(each ->
+                        each.onUpdate()
+                            && write.uses(each)
+                            && code.of(each).traits.contains(Trait.DRAWS)));
     return hidden || (!scan.routines.isEmpty() && code.of(scan).traits.contains(Trait.DRAWS))
         ? null
         : numbering.numbered(tokens, scan, inSchema, plain);

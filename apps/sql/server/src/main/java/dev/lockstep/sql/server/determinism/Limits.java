@@ -190,11 +190,10 @@ final class Limits {
 
   private boolean isCommonTable(int name) {
     return IntStream.range(0, name)
-        .anyMatch(
-            at ->
-                tokens.is(at - 1, "WITH", "RECURSIVE", ",")
-                    && tokens.is(at + 1, "AS", "(")
-                    && tokens.get(at).text().equalsIgnoreCase(tokens.get(name).text()));
+        .anyMatch(at ->
+            tokens.is(at - 1, "WITH", "RECURSIVE", ",")
+                && tokens.is(at + 1, "AS", "(")
+                && tokens.get(at).text().equalsIgnoreCase(tokens.get(name).text()));
   }
 
   private List<Boolean> sortableColumns() throws RefusedSql {

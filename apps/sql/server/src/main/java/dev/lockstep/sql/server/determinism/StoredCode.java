@@ -65,12 +65,11 @@ final class StoredCode {
     Map<String, Set<String>> uses = new TreeMap<>();
     schema
         .routines()
-        .forEach(
-            (name, sources) -> {
-              Set<String> used = new TreeSet<>();
-              routines.put(name, read(name, sources, used));
-              uses.put(name, used);
-            });
+        .forEach((name, sources) -> {
+          Set<String> used = new TreeSet<>();
+          routines.put(name, read(name, sources, used));
+          uses.put(name, used);
+        });
     for (boolean news = true; news; ) {
       news = false;
       for (Map.Entry<String, Set<String>> each : uses.entrySet()) {
@@ -223,19 +222,17 @@ final class StoredCode {
             .filter(part -> schema.isPartOf(part, next))
             .forEach(open::add);
         schema.references().stream()
-            .filter(
-                each ->
-                    cascades
-                        && each.cascades()
-                        && each.parent() != null
-                        && schema.isPartOf(next, each.parent()))
+            .filter(each ->
+                cascades
+                    && each.cascades()
+                    && each.parent() != null
+                    && schema.isPartOf(next, each.parent()))
             .forEach(each -> open.add(each.child()));
       }
     }
     schema.expressions().stream()
-        .filter(
-            each ->
-                each.onUpdate() && !each.table().equals(table) && reached.contains(each.table()))
+        .filter(each ->
+            each.onUpdate() && !each.table().equals(table) && reached.contains(each.table()))
         .forEach(each -> effects.add(of(each)));
     return effects;
   }

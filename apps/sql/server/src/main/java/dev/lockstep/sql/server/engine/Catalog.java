@@ -49,11 +49,9 @@ final class Catalog {
       }
     }
     List<TableInfo> tables = new ArrayList<>();
-    columnsOf.forEach(
-        (name, found) ->
-            tables.add(
-                new TableInfo(
-                    name.schema, name.table, found, keyOf.getOrDefault(name, List.of()))));
+    columnsOf.forEach((name, found) ->
+        tables.add(
+            new TableInfo(name.schema, name.table, found, keyOf.getOrDefault(name, List.of()))));
     return tables;
   }
 }

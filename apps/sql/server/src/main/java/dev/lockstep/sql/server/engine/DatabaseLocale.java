@@ -24,7 +24,8 @@ public record DatabaseLocale(String name, String digest) {
           to_jsonb(d) ->> 'datcollversion', s, upper(s), lower(s), regexp_replace(s, '\\w+', '', 'g')), 'UTF8')), 'hex')
         FROM (SELECT string_agg(chr(i), '' ORDER BY chr(i)) AS s FROM generate_series(1, 131071) i WHERE i NOT BETWEEN 55296 AND 57343) c)
       FROM pg_database d WHERE datname = current_database() AND encoding = pg_char_to_encoding('UTF8')
-        AND NOT (datcollate IN ('C', 'POSIX') AND datctype IN ('C', 'POSIX') AND coalesce(to_jsonb(d) ->> 'datlocprovider', 'c') = 'c')""";
+        AND NOT (datcollate IN ('C', 'POSIX') AND datctype IN ('C', 'POSIX') AND coalesce(to_jsonb(d) ->> 'datlocprovider', 'c') = 'c')\
+      """;
 
   static DatabaseLocale ofPostgres(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();

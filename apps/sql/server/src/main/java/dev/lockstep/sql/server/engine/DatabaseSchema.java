@@ -85,11 +85,10 @@ public record DatabaseSchema(
   /** Whether several rows of a table can have the same primary key within a transaction. */
   public boolean hasDeferrableKey(TableInfo table) {
     return references.stream()
-        .anyMatch(
-            each ->
-                each.parent() == null
-                    && each.columns().equals(table.primaryKey())
-                    && isPartOf(table.qualified(), each.child()));
+        .anyMatch(each ->
+            each.parent() == null
+                && each.columns().equals(table.primaryKey())
+                && isPartOf(table.qualified(), each.child()));
   }
 
   /** The quoted, qualified form of a name. */

@@ -65,7 +65,8 @@ final class PostgresControl implements EngineControl {
           length convert_from convert_to quote_literal quote_nullable array_to_string to_json
           to_jsonb row_to_json array_to_json json_build_object json_build_array jsonb_build_object
           jsonb_build_array to_tsvector to_tsquery plainto_tsquery phraseto_tsquery
-          websearch_to_tsquery numeric money text name varchar pg_typeof"""
+          websearch_to_tsquery numeric money text name varchar pg_typeof\
+          """
               .split("\\s+"));
 
   private static final String FUNCTIONS =
@@ -73,7 +74,8 @@ final class PostgresControl implements EngineControl {
       SELECT proname, CASE WHEN prorettype = 'trigger'::regtype THEN 'LOCAL'
           WHEN provolatile = 'v' THEN 'VOLATILE' WHEN prokind IN ('a', 'w') THEN 'AGGREGATE'
           WHEN proretset THEN 'ROWS' WHEN provolatile = 's' THEN 'LOCAL' ELSE 'PURE' END
-      FROM pg_proc WHERE pronamespace = 'pg_catalog'::regnamespace""";
+      FROM pg_proc WHERE pronamespace = 'pg_catalog'::regnamespace\
+      """;
 
   private static final Pattern OWN_CALL =
       Pattern.compile(OWN_SCHEMA + "\\.(?:\"([a-z_]+)\"(?:\\(\\))?)?");
@@ -164,11 +166,10 @@ final class PostgresControl implements EngineControl {
 
   /** In one transaction, with only the catalogue in the search path. */
   private <T> T transaction(Work<T> work) throws SQLException {
-    return transactionInDefaultSchema(
-        connection -> {
-          connection.runPrepared("SET LOCAL search_path = pg_catalog");
-          return work.on(connection);
-        });
+    return transactionInDefaultSchema(connection -> {
+      connection.runPrepared("SET LOCAL search_path = pg_catalog");
+      return work.on(connection);
+    });
   }
 
   /** The connection stays open, because planning a catalogue query costs more than running it. */
@@ -208,35 +209,34 @@ final class PostgresControl implements EngineControl {
 
   /** Adds Lockstep's own objects to an empty database. */
   void install() throws SQLException {
-    transaction(
-        connection -> {
-          connection.run(
-              String.join(
-                  "; ",
-                  INSTALL,
-                  PostgresLoadability.INSTALL,
-                  PostgresSettings.INSTALL,
-                  PostgresSessionFunctions.INSTALL));
-          PostgresCatalog.each(
-              connection.jdbc(),
-              FUNCTIONS,
-              row -> {
-                FunctionKind kind = FunctionKind.valueOf(row.getString(2));
-                boolean fixed =
-                    kind == FunctionKind.LOCAL && FIXED_BY_SETTINGS.contains(row.getString(1));
-                functions.merge(
-                    row.getString(1),
-                    fixed ? FunctionKind.PURE : kind,
-                    (one, other) -> one.compareTo(other) > 0 ? one : other);
-              });
-          PostgresCatalog.each(
-              connection.jdbc(),
-              "SELECT relname FROM pg_class WHERE relnamespace = 'pg_catalog'::regnamespace",
-              row -> catalog.add(row.getString(1)));
+    transaction(connection -> {
+      connection.run(
+          String.join(
+              "; ",
+              INSTALL,
+              PostgresLoadability.INSTALL,
+              PostgresSettings.INSTALL,
+              PostgresSessionFunctions.INSTALL));
+      PostgresCatalog.each(
+          connection.jdbc(),
+          FUNCTIONS,
+          row -> {
+            FunctionKind kind = FunctionKind.valueOf(row.getString(2));
+            boolean fixed =
+                kind == FunctionKind.LOCAL && FIXED_BY_SETTINGS.contains(row.getString(1));
+            functions.merge(
+                row.getString(1),
+                fixed ? FunctionKind.PURE : kind,
+                (one, other) -> one.compareTo(other) > 0 ? one : other);
+          });
+      PostgresCatalog.each(
+          connection.jdbc(),
+          "SELECT relname FROM pg_class WHERE relnamespace = 'pg_catalog'::regnamespace",
+          row -> catalog.add(row.getString(1)));
 
-          provedFunctions = PostgresTrees.functions(connection.jdbc());
-          return catalog.add("information_schema");
-        });
+      provedFunctions = PostgresTrees.functions(connection.jdbc());
+      return catalog.add("information_schema");
+    });
   }
 
   @Override
@@ -285,13 +285,12 @@ final class PostgresControl implements EngineControl {
 
   @Override
   public void probe(Change change) throws SQLException {
-    transaction(
-        connection -> {
-          enter(connection, change);
-          refuseTimeTexts(connection, Objects.requireNonNull(change.probe()));
-          leave(connection, change);
-          return change;
-        });
+    transaction(connection -> {
+      enter(connection, change);
+      refuseTimeTexts(connection, Objects.requireNonNull(change.probe()));
+      leave(connection, change);
+      return change;
+    });
   }
 
   private static void enter(JdbcConnection connection, Change change) throws SQLException {
@@ -322,28 +321,27 @@ final class PostgresControl implements EngineControl {
 
   private void execute(Change change, boolean checked) throws SQLException {
     engine.noteDeferral(change.sql());
-    transaction(
-        connection -> {
-          PostgresOuterTransaction outer = outer();
-          if (outer != null) {
-            outer.checkApplied();
-          }
-          enter(connection, change);
-          executeWithBodies(connection, change.sql());
-          leave(connection, change);
-          if (checked) {
-            connection.run("SET LOCAL search_path = pg_catalog");
-            PostgresCatalog.check(connection.jdbc(), inherited);
-            new PostgresHazards(connection.jdbc(), provedFunctions)
-                .refuseNewSince(hazards(), change.sql());
-            if (RENAMES_LABEL.matcher(change.sql()).find()) {
-              PostgresCatalog.recheckRows(connection.jdbc(), any -> true);
-            }
-            Objects.requireNonNull(storedTypes).recheckChanged(connection.jdbc());
-            Objects.requireNonNull(loadability).recheckChanged(connection);
-          }
-          return change;
-        });
+    transaction(connection -> {
+      PostgresOuterTransaction outer = outer();
+      if (outer != null) {
+        outer.checkApplied();
+      }
+      enter(connection, change);
+      executeWithBodies(connection, change.sql());
+      leave(connection, change);
+      if (checked) {
+        connection.run("SET LOCAL search_path = pg_catalog");
+        PostgresCatalog.check(connection.jdbc(), inherited);
+        new PostgresHazards(connection.jdbc(), provedFunctions)
+            .refuseNewSince(hazards(), change.sql());
+        if (RENAMES_LABEL.matcher(change.sql()).find()) {
+          PostgresCatalog.recheckRows(connection.jdbc(), any -> true);
+        }
+        Objects.requireNonNull(storedTypes).recheckChanged(connection.jdbc());
+        Objects.requireNonNull(loadability).recheckChanged(connection);
+      }
+      return change;
+    });
     // The driver caches names of types and columns, and PL/pgSQL their types, for each connection.
     engine.dropIdle();
   }
@@ -381,46 +379,44 @@ final class PostgresControl implements EngineControl {
 
   @Override
   public DatabaseSchema refresh(List<TableInfo> tables) throws SQLException {
-    return transaction(
-        connection -> {
-          PostgresLoadability now = new PostgresLoadability(connection.jdbc());
-          now.adjustTriggers(connection);
-          loadability = now;
-          names = PostgresNames.read(connection.jdbc());
-          for (Map.Entry<String, Boolean> each :
-              PostgresCatalog.unrecorded(connection.jdbc()).entrySet()) {
-            connection.run(
-                each.getValue()
-                    ? "CREATE TRIGGER "
-                        + OWN_SCHEMA
-                        + " AFTER INSERT OR UPDATE OR DELETE ON "
-                        + each.getKey()
-                        + " FOR EACH ROW WHEN (current_setting('lockstep.recording', true) = 'on') EXECUTE FUNCTION "
-                        + OWN_SCHEMA
-                        + ".record()"
-                    : "ALTER TABLE " + each.getKey() + " ENABLE TRIGGER " + OWN_SCHEMA);
-          }
-          workspaces.refresh(connection.jdbc());
-          inherited = PostgresCatalog.forbidden(connection.jdbc());
-          Map<String, TableInfo> byName = new HashMap<>();
-          DatabaseSchema schema = PostgresCatalog.schema(connection.jdbc());
-          for (TableInfo table : tables) {
-            List<String> key = schema.hasDeferrableKey(table) ? List.of() : table.primaryKey();
-            byName.put(
-                table.qualified(),
-                new TableInfo(table.schema(), table.name(), table.columns(), key));
-          }
-          hazards = new PostgresHazards(connection.jdbc(), provedFunctions);
-          storedTypes = new PostgresStoredTypes(connection.jdbc());
-          layout =
-              new Layout(
-                  byName,
-                  schema,
-                  PostgresCatalog.partitioned(connection.jdbc()),
-                  new LockTargets(schema, tables),
-                  hazards().placedByOid(schema));
-          return schema;
-        });
+    return transaction(connection -> {
+      PostgresLoadability now = new PostgresLoadability(connection.jdbc());
+      now.adjustTriggers(connection);
+      loadability = now;
+      names = PostgresNames.read(connection.jdbc());
+      for (Map.Entry<String, Boolean> each :
+          PostgresCatalog.unrecorded(connection.jdbc()).entrySet()) {
+        connection.run(
+            each.getValue()
+                ? "CREATE TRIGGER "
+                    + OWN_SCHEMA
+                    + " AFTER INSERT OR UPDATE OR DELETE ON "
+                    + each.getKey()
+                    + " FOR EACH ROW WHEN (current_setting('lockstep.recording', true) = 'on') EXECUTE FUNCTION "
+                    + OWN_SCHEMA
+                    + ".record()"
+                : "ALTER TABLE " + each.getKey() + " ENABLE TRIGGER " + OWN_SCHEMA);
+      }
+      workspaces.refresh(connection.jdbc());
+      inherited = PostgresCatalog.forbidden(connection.jdbc());
+      Map<String, TableInfo> byName = new HashMap<>();
+      DatabaseSchema schema = PostgresCatalog.schema(connection.jdbc());
+      for (TableInfo table : tables) {
+        List<String> key = schema.hasDeferrableKey(table) ? List.of() : table.primaryKey();
+        byName.put(
+            table.qualified(), new TableInfo(table.schema(), table.name(), table.columns(), key));
+      }
+      hazards = new PostgresHazards(connection.jdbc(), provedFunctions);
+      storedTypes = new PostgresStoredTypes(connection.jdbc());
+      layout =
+          new Layout(
+              byName,
+              schema,
+              PostgresCatalog.partitioned(connection.jdbc()),
+              new LockTargets(schema, tables),
+              hazards().placedByOid(schema));
+      return schema;
+    });
   }
 
   @Override

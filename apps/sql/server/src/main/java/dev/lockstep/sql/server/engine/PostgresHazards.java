@@ -36,7 +36,8 @@ final class PostgresHazards {
       UNION ALL SELECT 'domain ' || oid || typdefaultbin::text, 0, 'the default of domain ' || typname,
         typdefaultbin::text FROM pg_type WHERE oid >= 16384 AND typdefaultbin IS NOT NULL
       UNION ALL SELECT 'key ' || partrelid, partrelid, 'the partition key of ' || partrelid::regclass,
-        partexprs::text FROM pg_partitioned_table WHERE partexprs IS NOT NULL""";
+        partexprs::text FROM pg_partitioned_table WHERE partexprs IS NOT NULL\
+      """;
 
   private static final String COLUMNS =
       PostgresCatalog.RELATIONS
@@ -51,7 +52,8 @@ final class PostgresHazards {
           SELECT r.oid, r.name, a.atttypid, coalesce(p.partexprs::text, '')
           FROM pg_partitioned_table p JOIN r ON r.oid = p.partrelid
           LEFT JOIN pg_attribute a ON a.attrelid = r.oid AND a.attnum = ANY (p.partattrs)
-          WHERE p.partstrat = 'h'""";
+          WHERE p.partstrat = 'h'\
+          """;
 
   private static final Pattern ADDS = Pattern.compile("(?is)\\bALTER\\b.*\\bADD\\b");
 

@@ -42,7 +42,8 @@ final class PostgresLoadability {
           IF TG_OP <> 'DELETE' THEN INSERT INTO @.written VALUES (TG_RELID, 1, @.bounded(NEW::text)); END IF;
         END IF;
         RETURN NULL;
-      END $$"""
+      END $$\
+      """
           .replace("@", EngineControl.OWN_SCHEMA)
           .replace("#", PostgresSettings.FIXED);
 
@@ -50,24 +51,24 @@ final class PostgresLoadability {
   private static final String TABLES =
       PostgresCatalog.RELATIONS
           + """
-      SELECT r.oid, r.name, c.reltype, doubtful IS NOT NULL,
-        coalesce((SELECT tgnargs > 0 FROM pg_trigger WHERE tgrelid = r.oid AND tgname = '@'), false),
-        concat_ws(' ', c.relfilenode, doubtful,
-          ARRAY(SELECT attnum FROM pg_attribute WHERE attrelid = r.oid AND pg_column_size(attmissingval) > 100 ORDER BY 1),
-          ARRAY(SELECT oid FROM pg_constraint WHERE contype = 'c'
-                AND conrelid = ANY (ARRAY[r.oid, CASE WHEN doubtful IS NOT NULL THEN 0::oid END]) ORDER BY 1))
-      FROM r JOIN pg_class c USING (oid), LATERAL (
-        SELECT string_agg(a.attnum || ':' || a.atttypid, ' ' ORDER BY a.attnum) AS doubtful
-        FROM pg_attribute a
-            WHERE a.attrelid = r.oid AND a.attnum > 0 AND NOT a.attisdropped
-              AND a.atttypid <> ALL (ARRAY(
-                SELECT unnest(ARRAY[oid, typarray]) FROM pg_type WHERE typtype = 'e' OR oid < 16384 AND typname IN (
-                  'bool', 'int2', 'int4', 'int8', 'float4', 'float8', 'numeric', 'text', 'varchar', 'bpchar',
-                  'bytea', 'uuid', 'date', 'time')))
-              AND NOT (a.atttypmod IN (-1, 6)
-                AND a.atttypid = ANY ('{timestamp, timestamp[], timestamptz, timestamptz[]}'::regtype[]::oid[]))) columns
-      WHERE r.relkind = 'r' ORDER BY r.name COLLATE "C"
-      """
+          SELECT r.oid, r.name, c.reltype, doubtful IS NOT NULL,
+            coalesce((SELECT tgnargs > 0 FROM pg_trigger WHERE tgrelid = r.oid AND tgname = '@'), false),
+            concat_ws(' ', c.relfilenode, doubtful,
+              ARRAY(SELECT attnum FROM pg_attribute WHERE attrelid = r.oid AND pg_column_size(attmissingval) > 100 ORDER BY 1),
+              ARRAY(SELECT oid FROM pg_constraint WHERE contype = 'c'
+                    AND conrelid = ANY (ARRAY[r.oid, CASE WHEN doubtful IS NOT NULL THEN 0::oid END]) ORDER BY 1))
+          FROM r JOIN pg_class c USING (oid), LATERAL (
+            SELECT string_agg(a.attnum || ':' || a.atttypid, ' ' ORDER BY a.attnum) AS doubtful
+            FROM pg_attribute a
+                WHERE a.attrelid = r.oid AND a.attnum > 0 AND NOT a.attisdropped
+                  AND a.atttypid <> ALL (ARRAY(
+                    SELECT unnest(ARRAY[oid, typarray]) FROM pg_type WHERE typtype = 'e' OR oid < 16384 AND typname IN (
+                      'bool', 'int2', 'int4', 'int8', 'float4', 'float8', 'numeric', 'text', 'varchar', 'bpchar',
+                      'bytea', 'uuid', 'date', 'time')))
+                  AND NOT (a.atttypmod IN (-1, 6)
+                    AND a.atttypid = ANY ('{timestamp, timestamp[], timestamptz, timestamptz[]}'::regtype[]::oid[]))) columns
+          WHERE r.relkind = 'r' ORDER BY r.name COLLATE "C"
+          """
               .replace("@", EngineControl.OWN_SCHEMA);
 
   /** The shape changes with each definition that can make stored rows unloadable. */

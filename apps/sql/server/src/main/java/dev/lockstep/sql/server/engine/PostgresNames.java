@@ -30,7 +30,8 @@ record PostgresNames(Set<String> views, Map<Integer, String> types, boolean hasI
       SELECT WHERE EXISTS (SELECT FROM pg_attribute WHERE attrelid >= 16384 AND atttypid IN (1186, 1187))
         OR EXISTS (SELECT FROM pg_type WHERE typbasetype IN (1186, 1187))
         OR EXISTS (SELECT FROM pg_range WHERE rngsubtype IN (1186, 1187))
-        OR EXISTS (SELECT FROM pg_constraint WHERE conbin::text ~ 'type 118[67] ')""";
+        OR EXISTS (SELECT FROM pg_constraint WHERE conbin::text ~ 'type 118[67] ')\
+      """;
 
   static PostgresNames read(Connection connection) throws SQLException {
     Set<String> views = new HashSet<>();

@@ -52,7 +52,8 @@ final class PostgresObjects {
       UNION ALL SELECT 'comment ' || o.type || ' ' || o.identity, description
       FROM pg_description, pg_identify_object(classoid, objoid, objsubid) o WHERE objoid >= 16384
       UNION ALL SELECT 'comment database', description FROM pg_shdescription
-      WHERE objoid = (SELECT oid FROM pg_database WHERE datname = current_database())"""
+      WHERE objoid = (SELECT oid FROM pg_database WHERE datname = current_database())\
+      """
           .replace("@", EngineControl.OWN_SCHEMA);
 
   private PostgresObjects() {}

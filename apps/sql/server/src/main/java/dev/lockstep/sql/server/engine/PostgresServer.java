@@ -72,7 +72,8 @@ public final class PostgresServer implements AutoCloseable {
               'pg_lock_status', 'pg_advisory_xact_lock', 'pg_advisory_xact_lock_shared')
             AND prorettype <> 'trigger'::regtype AND 'internal'::regtype <> ALL (proargtypes)
         LOOP EXECUTE 'REVOKE ALL ON FUNCTION ' || f || ' FROM PUBLIC'; END LOOP;
-      END $$""";
+      END $$\
+      """;
 
   private static final String DATABASE = "lockstep";
   private static final int COMMAND_SECONDS = 60;
@@ -106,11 +107,10 @@ public final class PostgresServer implements AutoCloseable {
       try (Stream<Path> versions = Files.list(ROOT)) {
         versions
             .filter(version -> version.getFileName().toString().matches("[0-9]+"))
-            .sorted(
-                (one, other) ->
-                    Integer.compare(
-                        Integer.parseInt(other.getFileName().toString()),
-                        Integer.parseInt(one.getFileName().toString())))
+            .sorted((one, other) ->
+                Integer.compare(
+                    Integer.parseInt(other.getFileName().toString()),
+                    Integer.parseInt(one.getFileName().toString())))
             .forEach(version -> found.add(version.resolve("bin")));
       } catch (IOException e) {
         return Optional.empty();

@@ -31,7 +31,8 @@ final class PostgresSettings {
           RAISE undefined_object USING MESSAGE = format('unrecognized configuration parameter "%s"', $1);
         END IF;
         RETURN given;
-      END $$"""
+      END $$\
+      """
           .replace("@", EngineControl.OWN_SCHEMA);
 
   private static final List<String> NAMES = List.copyOf(SessionScope.FIXED.keySet());

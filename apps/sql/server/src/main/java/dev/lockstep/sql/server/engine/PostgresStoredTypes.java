@@ -37,7 +37,8 @@ final class PostgresStoredTypes {
                 ORDER BY attnum)::text
               FROM uses JOIN pg_class c ON reltype = type
           ) shapes (relation, shape) ON relation = r.oid
-          WHERE r.relkind = 'r' GROUP BY 1, 2"""
+          WHERE r.relkind = 'r' GROUP BY 1, 2\
+          """
               .formatted(PostgresTrees.PARTS);
 
   /**
@@ -65,7 +66,8 @@ final class PostgresStoredTypes {
       UNION ALL SELECT 'index ' || indexrelid::regclass, 'REINDEX INDEX ' || indexrelid::regclass
         FROM pg_index WHERE indrelid = @ AND (concat(indexprs, indpred) <> ''
           OR EXISTS (SELECT FROM compound WHERE attnum = ANY (indkey)))
-      ORDER BY 1""";
+      ORDER BY 1\
+      """;
 
   private record Table(String name, Set<String> shapes) {}
 
@@ -90,12 +92,11 @@ final class PostgresStoredTypes {
     // By name, so that all replicas give the same reason.
     Map<String, Long> changed = new TreeMap<>();
     new PostgresStoredTypes(connection)
-        .tables.forEach(
-            (oid, now) -> {
-              if (!now.shapes.containsAll(tables.getOrDefault(oid, now).shapes)) {
-                changed.put(now.name, oid);
-              }
-            });
+        .tables.forEach((oid, now) -> {
+          if (!now.shapes.containsAll(tables.getOrDefault(oid, now).shapes)) {
+            changed.put(now.name, oid);
+          }
+        });
     for (Map.Entry<String, Long> table : changed.entrySet()) {
       recheck(connection, table.getKey(), table.getValue());
     }

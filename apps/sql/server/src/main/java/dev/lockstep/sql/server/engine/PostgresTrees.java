@@ -36,7 +36,8 @@ final class PostgresTrees {
           RELABELTYPE COERCEVIAIO ARRAYCOERCEEXPR CONVERTROWTYPEEXPR COLLATE COLLATEEXPR CASE
           CASEEXPR WHEN CASEWHEN CASETESTEXPR ARRAY ARRAYEXPR ROW ROWEXPR ROWCOMPARE ROWCOMPAREEXPR
           COALESCE COALESCEEXPR MINMAX MINMAXEXPR XMLEXPR NULLTEST BOOLEANTEST COERCETODOMAIN
-          COERCETODOMAINVALUE SETTODEFAULT NEXTVALUEEXPR"""
+          COERCETODOMAINVALUE SETTODEFAULT NEXTVALUEEXPR\
+          """
               .split("\\s+"));
 
   /**
@@ -53,7 +54,8 @@ final class PostgresTrees {
             proname = ANY ('{%s}')
             OR proname ~ '^(date|timestamp|timestamptz|interval)_(eq|ne|lt|le|gt|ge|cmp|pl|mi)_'
             OR proname ~ '^(anytextcat|textanycat|ts_match_t[tq]|generate_series|xml|jsonb?_(object_)?agg)$')
-          OR proname IN ('nextval', 'setval'))"""
+          OR proname IN ('nextval', 'setval'))\
+      """
           .replace("@", EngineControl.OWN_SCHEMA)
           .formatted(String.join(",", PostgresControl.FIXED_BY_SETTINGS));
 
@@ -64,7 +66,8 @@ final class PostgresTrees {
       UNION ALL SELECT rngtypid, rngsubtype FROM pg_range
       UNION ALL SELECT (to_jsonb(r) ->> 'rngmultitypid')::oid, rngsubtype FROM pg_range r
       UNION ALL SELECT c.reltype, a.atttypid FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid
-        WHERE a.attnum > 0 AND c.reltype <> 0""";
+        WHERE a.attnum > 0 AND c.reltype <> 0\
+      """;
 
   /** Each type that is or contains a time, an enum, or the number of an object; and each text. */
   private static final String TYPES =
@@ -76,7 +79,8 @@ final class PostgresTrees {
         FROM pg_type WHERE typtype = 'e' OR typcategory IN ('D', 'S') OR oid < 16384
           AND typname ~ '^(reg(?!config|dictionary)|aclitem)'
         UNION SELECT whole, kind FROM parts JOIN has ON part = type WHERE whole IS NOT NULL)
-      SELECT type, kind FROM has"""
+      SELECT type, kind FROM has\
+      """
           .formatted(PARTS);
 
   private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\.");

@@ -96,7 +96,8 @@ public final class PostgresWorkspace {
       """
       SELECT DISTINCT n.nspname, c.relname FROM pg_catalog.pg_locks l
       JOIN pg_catalog.pg_class c ON c.oid = l.relation JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace
-      WHERE l.pid = pg_catalog.pg_backend_pid() AND c.relkind IN ('r', 'p') AND"""
+      WHERE l.pid = pg_catalog.pg_backend_pid() AND c.relkind IN ('r', 'p') AND\
+      """
           + PostgresEngine.OURS;
 
   private final PostgresControl control;

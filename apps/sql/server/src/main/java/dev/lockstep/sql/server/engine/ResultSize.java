@@ -64,6 +64,10 @@ final class ResultSize {
   }
 
   private static SQLException tooLarge() {
-    return new SQLException( "the result has more than " + (BYTES_MAX >> 20) + " MiB; ask for it in parts, with LIMIT or a condition on the key", "54000");
+    return new SQLException(
+        "the result has more than "
+            + (BYTES_MAX >> 20)
+            + " MiB; ask for it in parts, with LIMIT or a condition on the key",
+        "54000");
   }
 }

@@ -111,11 +111,10 @@ public final class RowChanges {
       RowLock.write(out.u8(WITH_LOCKS), locks);
     }
     out.i32(counts.size());
-    counts.forEach(
-        (table, rows) -> {
-          out.text(table).i32(rows.size());
-          rows.forEach((row, copies) -> out.bytes(bytesOf(row)).i32(copies));
-        });
+    counts.forEach((table, rows) -> {
+      out.text(table).i32(rows.size());
+      rows.forEach((row, copies) -> out.bytes(bytesOf(row)).i32(copies));
+    });
     SequenceState.write(out, sequences);
     SequenceState.write(out, sequencesBefore);
     return out.toByteArray();

@@ -24,7 +24,8 @@ public final class ScriptSource {
           format('ALTER TABLE %s ENABLE %sTRIGGER %I', tgrelid::regclass,
               CASE tgenabled WHEN 'A' THEN 'ALWAYS ' ELSE '' END, tgname)
       FROM pg_trigger t JOIN pg_class c ON c.oid = tgrelid
-      WHERE NOT tgisinternal AND tgenabled IN ('O', 'A') AND relkind = 'r' AND tgname <> '"""
+      WHERE NOT tgisinternal AND tgenabled IN ('O', 'A') AND relkind = 'r' AND tgname <> '\
+      """
           + EngineControl.OWN_SCHEMA
           + "'";
 

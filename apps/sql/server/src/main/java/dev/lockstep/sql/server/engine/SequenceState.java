@@ -110,15 +110,14 @@ public record SequenceState(
   public static void write(ByteWriter out, Map<String, SequenceState> sequences) {
     out.i32(sequences.size());
     new TreeMap<>(sequences)
-        .forEach(
-            (name, each) ->
-                out.text(name)
-                    .i64(each.value)
-                    .flag(each.called)
-                    .i64(each.increment)
-                    .i64(each.min)
-                    .i64(each.max)
-                    .flag(each.cycle));
+        .forEach((name, each) ->
+            out.text(name)
+                .i64(each.value)
+                .flag(each.called)
+                .i64(each.increment)
+                .i64(each.min)
+                .i64(each.max)
+                .flag(each.cycle));
   }
 
   /** Reads what {@link #write} wrote. */

@@ -1,8 +1,8 @@
 package dev.lockstep.sql.server.engine;
 
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlResult;
@@ -85,15 +85,17 @@ class PostgresEngineTest {
 
   /** Each of these is larger than the heap, and the first would take hours to arrive. */
   @ParameterizedTest
-  @ValueSource(strings = {
-    "SELECT repeat('x', 100000) || generate_series(1, 500000000)",
-    "SELECT x, x, x, x, x FROM repeat('x', 150000000) x",
-    "SELECT ('{' || repeat('1,', 15000000) || '1}')::int[]",
-    "DO $$ BEGIN RAISE NOTICE '%', repeat('x', 250000000); END $$"})
+  @ValueSource(
+      strings = {
+        "SELECT repeat('x', 100000) || generate_series(1, 500000000)",
+        "SELECT x, x, x, x, x FROM repeat('x', 150000000) x",
+        "SELECT ('{' || repeat('1,', 15000000) || '1}')::int[]",
+        "DO $$ BEGIN RAISE NOTICE '%', repeat('x', 250000000); END $$"
+      })
   void aResultThatWouldFillTheHeapIsRefused(String sql) throws SQLException {
     EngineTransaction reader = engine.begin("", Patience.LONG);
     LargeResults.counting(() ->
-    assertThatThrownBy(() -> run(reader, sql)).extracting("SQLState").isIn("54000", "53200"));
+        assertThatThrownBy(() -> run(reader, sql)).extracting("SQLState").isIn("54000", "53200"));
     reader.rewind();
     assertThat(value(reader, "SELECT 1")).isEqualTo(1);
     reader.rollback();
@@ -102,7 +104,8 @@ class PostgresEngineTest {
   @Test
   void anOrderedCommandsResultHasOneLimitWhateverTheHeap() throws SQLException {
     EngineTransaction reader = engine.begin("", Patience.LONG);
-    assertThatThrownBy(() -> run(reader, "SELECT repeat('x', 100000) FROM generate_series(1, 12000)"))
+    assertThatThrownBy(
+            () -> run(reader, "SELECT repeat('x', 100000) FROM generate_series(1, 12000)"))
         .hasFieldOrPropertyWithValue("SQLState", "54000");
     reader.rollback();
   }
@@ -146,14 +149,13 @@ class PostgresEngineTest {
 
   private CompletableFuture<SqlResult> changing(EngineTransaction in) throws Exception {
     CompletableFuture<SqlResult> changed =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                return run(in, "UPDATE t SET v = v + 1 WHERE id = 1");
-              } catch (SQLException e) {
-                throw new CompletionException(e);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try {
+            return run(in, "UPDATE t SET v = v + 1 WHERE id = 1");
+          } catch (SQLException e) {
+            throw new CompletionException(e);
+          }
+        });
     assertThatThrownBy(() -> changed.get(300, TimeUnit.MILLISECONDS))
         .isInstanceOf(TimeoutException.class);
     return changed;
@@ -243,16 +245,15 @@ class PostgresEngineTest {
     EngineTransaction waiting = engine.begin("", Patience.LONG);
     CountDownLatch begun = new CountDownLatch(1);
     CompletableFuture<FailureKind> failure =
-        CompletableFuture.supplyAsync(
-            () -> {
-              begun.countDown();
-              try {
-                run(waiting, "UPDATE t SET v = 12 WHERE id = 1");
-                return null;
-              } catch (SQLException e) {
-                return engine.kindOf(e);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          begun.countDown();
+          try {
+            run(waiting, "UPDATE t SET v = 12 WHERE id = 1");
+            return null;
+          } catch (SQLException e) {
+            return engine.kindOf(e);
+          }
+        });
     begun.await();
     FailureKind found = null;
     while (found == null) {

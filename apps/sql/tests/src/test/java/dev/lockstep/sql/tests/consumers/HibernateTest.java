@@ -82,36 +82,31 @@ class HibernateTest {
     Databases.empty(url);
     try (SessionFactory factory = start(url)) {
       Long id =
-          factory.fromTransaction(
-              session -> {
-                Author author = new Author();
-                author.name = "Barbara";
-                paper(author, 1, "PBFT", "9.5");
-                paper(author, 2, "Clu", "9.0");
-                session.persist(author);
-                return author.id;
-              });
-      factory.inTransaction(
-          session -> {
-            Author author = session.find(Author.class, id);
-            assertThat(author.papers)
-                .extracting(paper -> paper.title)
-                .containsExactly("Clu", "PBFT");
-            Paper paper = author.papers.get(1);
-            assertThat(paper.score).isEqualByComparingTo("9.5");
-            assertThat(paper.written).isEqualTo(LocalDateTime.of(1999, 2, 22, 12, 30));
-            assertThat(paper.text).containsExactly(1, 2, 3);
-            author.name = "Barbara L.";
+          factory.fromTransaction(session -> {
+            Author author = new Author();
+            author.name = "Barbara";
+            paper(author, 1, "PBFT", "9.5");
+            paper(author, 2, "Clu", "9.0");
+            session.persist(author);
+            return author.id;
           });
+      factory.inTransaction(session -> {
+        Author author = session.find(Author.class, id);
+        assertThat(author.papers).extracting(paper -> paper.title).containsExactly("Clu", "PBFT");
+        Paper paper = author.papers.get(1);
+        assertThat(paper.score).isEqualByComparingTo("9.5");
+        assertThat(paper.written).isEqualTo(LocalDateTime.of(1999, 2, 22, 12, 30));
+        assertThat(paper.text).containsExactly(1, 2, 3);
+        author.name = "Barbara L.";
+      });
       BigDecimal sum =
-          factory.fromSession(
-              session ->
-                  session
-                      .createQuery(
-                          "select sum(p.score) from Paper p where p.author.name like :name",
-                          BigDecimal.class)
-                      .setParameter("name", "Barbara%")
-                      .getSingleResult());
+          factory.fromSession(session ->
+              session
+                  .createQuery(
+                      "select sum(p.score) from Paper p where p.author.name like :name",
+                      BigDecimal.class)
+                  .setParameter("name", "Barbara%")
+                  .getSingleResult());
       assertThat(sum).isEqualByComparingTo("18.5");
       secondWriterIsRefused(factory, id);
     }

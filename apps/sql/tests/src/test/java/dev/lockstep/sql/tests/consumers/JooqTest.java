@@ -40,32 +40,24 @@ class JooqTest {
           .column(PRICE)
           .constraints(constraint("item_key").primaryKey(ID))
           .execute();
-      dsl.transaction(
-          outer -> {
-            outer
-                .dsl()
-                .insertInto(ITEM, ID, NAME, PRICE)
-                .values(1, "saw", new BigDecimal("12.50"))
-                .values(2, "hammer", new BigDecimal("7.25"))
-                .execute();
-            // A transaction within a transaction is a savepoint.
-            assertThatThrownBy(
-                    () ->
-                        outer
-                            .dsl()
-                            .transaction(
-                                inner -> {
-                                  inner.dsl().deleteFrom(ITEM).execute();
-                                  throw new IllegalStateException("changed my mind");
-                                }))
-                .isInstanceOf(IllegalStateException.class);
-            outer
-                .dsl()
-                .update(ITEM)
-                .set(PRICE, PRICE.add(BigDecimal.ONE))
-                .where(ID.eq(2))
-                .execute();
-          });
+      dsl.transaction(outer -> {
+        outer
+            .dsl()
+            .insertInto(ITEM, ID, NAME, PRICE)
+            .values(1, "saw", new BigDecimal("12.50"))
+            .values(2, "hammer", new BigDecimal("7.25"))
+            .execute();
+        // A transaction within a transaction is a savepoint.
+        assertThatThrownBy(() ->
+                outer
+                    .dsl()
+                    .transaction(inner -> {
+                      inner.dsl().deleteFrom(ITEM).execute();
+                      throw new IllegalStateException("changed my mind");
+                    }))
+            .isInstanceOf(IllegalStateException.class);
+        outer.dsl().update(ITEM).set(PRICE, PRICE.add(BigDecimal.ONE)).where(ID.eq(2)).execute();
+      });
       Result<Record> rows = dsl.select().from(ITEM).orderBy(ID).fetch();
       assertThat(rows.getValues(NAME)).containsExactly("saw", "hammer");
       assertThat(dsl.select(sum(PRICE)).from(ITEM).fetchOne(0, BigDecimal.class))

@@ -52,30 +52,27 @@ class SpringTest {
 
     TransactionTemplate transaction =
         new TransactionTemplate(new DataSourceTransactionManager(source));
-    transaction.executeWithoutResult(
-        status -> {
-          jdbc.update("update task set done = true where id = 1");
-          Object savepoint = status.createSavepoint();
-          jdbc.update("delete from task");
-          status.rollbackToSavepoint(savepoint);
-          status.releaseSavepoint(savepoint);
-        });
-    transaction.executeWithoutResult(
-        status -> {
-          jdbc.update("delete from task");
-          status.setRollbackOnly();
-        });
+    transaction.executeWithoutResult(status -> {
+      jdbc.update("update task set done = true where id = 1");
+      Object savepoint = status.createSavepoint();
+      jdbc.update("delete from task");
+      status.rollbackToSavepoint(savepoint);
+      status.releaseSavepoint(savepoint);
+    });
+    transaction.executeWithoutResult(status -> {
+      jdbc.update("delete from task");
+      status.setRollbackOnly();
+    });
     TransactionTemplate reading = new TransactionTemplate(new DataSourceTransactionManager(source));
     reading.setReadOnly(true);
     reading.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
     List<String> titles =
-        reading.execute(
-            status ->
-                new NamedParameterJdbcTemplate(source)
-                    .queryForList(
-                        "select title from task where done in (:done) order by id",
-                        Map.of("done", List.of(true, false)),
-                        String.class));
+        reading.execute(status ->
+            new NamedParameterJdbcTemplate(source)
+                .queryForList(
+                    "select title from task where done in (:done) order by id",
+                    Map.of("done", List.of(true, false)),
+                    String.class));
     assertThat(titles).containsExactly("read the paper", "write the code");
     assertThat(
             jdbc.batchUpdate(

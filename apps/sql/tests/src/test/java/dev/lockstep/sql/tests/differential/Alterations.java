@@ -191,12 +191,11 @@ final class Alterations {
 
   /** Columns on which a unique key behaves the same in both databases. */
   static List<Column> keyCandidates(Table table) {
-    return table.columns(
-        column ->
-            !column.open
-                && !column.generated
-                && column.type.isOrdered()
-                && column.type != Type.BOOLEAN);
+    return table.columns(column ->
+        !column.open
+            && !column.generated
+            && column.type.isOrdered()
+            && column.type != Type.BOOLEAN);
   }
 
   private void addConstraint(Table table) {

@@ -78,13 +78,12 @@ final class Changes {
 
   private List<Column> insertedColumns(Table table) {
     List<Column> chosen =
-        table.columns(
-            column ->
-                !column.generated
-                    && dice.percent(
-                        column.counter != null
-                            ? 15
-                            : column.hasDefault ? 40 : column.notNull ? 99 : 85));
+        table.columns(column ->
+            !column.generated
+                && dice.percent(
+                    column.counter != null
+                        ? 15
+                        : column.hasDefault ? 40 : column.notNull ? 99 : 85));
     return chosen.isEmpty() ? List.of(table.columns.get(0)) : chosen;
   }
 
@@ -217,15 +216,14 @@ final class Changes {
 
   private String assignments(Table table, Expressions values) {
     return dice.some(freeColumns(table), 2).stream()
-        .map(
-            column ->
-                column.name
-                    + " = "
-                    + (dice.percent(8)
-                        ? "default"
-                        : column.open || column.type == Type.ENUM || dice.percent(40)
-                            ? value(column, dice.percent(40))
-                            : values.of(column.type, 2)))
+        .map(column ->
+            column.name
+                + " = "
+                + (dice.percent(8)
+                    ? "default"
+                    : column.open || column.type == Type.ENUM || dice.percent(40)
+                        ? value(column, dice.percent(40))
+                        : values.of(column.type, 2)))
         .collect(Collectors.joining(", "));
   }
 

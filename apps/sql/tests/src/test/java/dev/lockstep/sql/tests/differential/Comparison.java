@@ -147,14 +147,13 @@ final class Comparison {
     String before = counter.toString();
     counter
         .accept(values.stream().map(value -> ((Number) value).longValue()).toList())
-        .ifPresent(
-            problem ->
-                report.failed(
-                    new Failure(
-                        problem,
-                        "  after:    %s%n  expected: %s%n  actual:   %s"
-                            .formatted(script.get(script.size() - 1), before, values)),
-                    script));
+        .ifPresent(problem ->
+            report.failed(
+                new Failure(
+                    problem,
+                    "  after:    %s%n  expected: %s%n  actual:   %s"
+                        .formatted(script.get(script.size() - 1), before, values)),
+                script));
   }
 
   /** Compares the contents of a table, and returns those of the database under test. */
@@ -319,11 +318,10 @@ final class Comparison {
     plain.setAutoCommit(false);
     boolean same =
         expected.entrySet().stream()
-                .allMatch(
-                    each ->
-                        Oracle.difference(
-                                each.getKey(), Answer.of(plain, each.getKey()), each.getValue())
-                            .isEmpty())
+                .allMatch(each ->
+                    Oracle.difference(
+                            each.getKey(), Answer.of(plain, each.getKey()), each.getValue())
+                        .isEmpty())
             && commit(plain).succeeded();
     plain.rollback();
     plain.setAutoCommit(true);

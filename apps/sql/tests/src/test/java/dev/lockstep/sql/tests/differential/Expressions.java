@@ -26,12 +26,11 @@ final class Expressions {
   static List<Column> scope(String prefix, List<Column> columns) {
     return columns.stream()
         .filter(column -> !column.open)
-        .map(
-            column -> {
-              Column copy = new Column(prefix + column.name, column.type);
-              copy.userType = column.userType;
-              return copy;
-            })
+        .map(column -> {
+          Column copy = new Column(prefix + column.name, column.type);
+          copy.userType = column.userType;
+          return copy;
+        })
         .toList();
   }
 

@@ -157,10 +157,9 @@ final class Report {
   private static String histogram(Map<String, Integer> counts, Map<String, String> examples) {
     return counts.entrySet().stream()
         .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
-        .map(
-            entry ->
-                "%7d  %s%n           %s%n"
-                    .formatted(entry.getValue(), entry.getKey(), examples.get(entry.getKey())))
+        .map(entry ->
+            "%7d  %s%n           %s%n"
+                .formatted(entry.getValue(), entry.getKey(), examples.get(entry.getKey())))
         .collect(Collectors.joining());
   }
 }

@@ -86,11 +86,10 @@ final class Schema {
     tables.remove(table);
     views.removeIf(view -> view.sources.contains(table));
     table.columns.forEach(this::forgetSerial);
-    tables.forEach(
-        other ->
-            other
-                .columns(column -> column.references == table)
-                .forEach(column -> column.references = null));
+    tables.forEach(other ->
+        other
+            .columns(column -> column.references == table)
+            .forEach(column -> column.references = null));
   }
 
   void forgetSerial(Table.Column column) {

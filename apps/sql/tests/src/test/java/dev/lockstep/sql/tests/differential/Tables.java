@@ -211,11 +211,10 @@ final class Tables {
     Counter shared =
         dice.pick(
             schema.sequences.stream()
-                .filter(
-                    each ->
-                        each.feedsColumns
-                            && !each.owned
-                            && table.columns(other -> other.counter == each).isEmpty())
+                .filter(each ->
+                    each.feedsColumns
+                        && !each.owned
+                        && table.columns(other -> other.counter == each).isEmpty())
                 .toList());
     if (shared != null && dice.percent(50)) {
       column.counter = shared;

@@ -232,10 +232,9 @@ class ApplicationsTest {
         dump);
     emptyBothDatabases();
     assertThat(
-            sameAsPlain(
-                server ->
-                    run(server, "pg_restore", "--no-owner", "--dbname", server.database(), dump)
-                        + runSql(server, "shop-report.sql")))
+            sameAsPlain(server ->
+                run(server, "pg_restore", "--no-owner", "--dbname", server.database(), dump)
+                    + runSql(server, "shop-report.sql")))
         .contains("Grace", "Triggers:");
   }
 
@@ -255,14 +254,14 @@ class ApplicationsTest {
         SELECT count(*), sum(delta), (SELECT count(*) FROM pgbench_accounts),
           (SELECT sum(abalance) FROM pgbench_accounts), (SELECT sum(tbalance) FROM pgbench_tellers),
           (SELECT sum(bbalance) FROM pgbench_branches)
-        FROM pgbench_history""";
-    sameAsPlain(
-        server -> {
-          run(server, "pgbench", "-i");
-          assertThat(run(server, "pgbench", "-c", "4", "-t", "10", "--random-seed=1"))
-              .contains("processed: 40/40");
-          return run(server, "psql", "-X", "-c", totals);
-        });
+        FROM pgbench_history\
+        """;
+    sameAsPlain(server -> {
+      run(server, "pgbench", "-i");
+      assertThat(run(server, "pgbench", "-c", "4", "-t", "10", "--random-seed=1"))
+          .contains("processed: 40/40");
+      return run(server, "psql", "-X", "-c", totals);
+    });
   }
 
   @Test

@@ -73,12 +73,11 @@ final class Explanation {
     return (mayAbort && answer.failsWith("40001"))
         || (answer.failsWith("40P01")
             && history.answers().stream()
-                .anyMatch(
-                    other ->
-                        other != answer
-                            && other.sent() <= answer.done()
-                            && other.done() >= answer.done()
-                            && Math.min(other.sent(), answer.sent()) < answer.done()));
+                .anyMatch(other ->
+                    other != answer
+                        && other.sent() <= answer.done()
+                        && other.done() >= answer.done()
+                        && Math.min(other.sent(), answer.sent()) < answer.done()));
   }
 
   private boolean hasLaterOrder(List<Answer> answers) throws Exception {
@@ -95,20 +94,18 @@ final class Explanation {
         int now = moment;
         List<Answer> due =
             answers.stream()
-                .filter(
-                    answer ->
-                        now
-                            == (waited.contains(answer) && (mask >> waited.indexOf(answer) & 1) == 1
-                                ? answer.sent()
-                                : answer.done()))
+                .filter(answer ->
+                    now
+                        == (waited.contains(answer) && (mask >> waited.indexOf(answer) & 1) == 1
+                            ? answer.sent()
+                            : answer.done()))
                 .sorted(Comparator.comparing(answer -> answer.sent() != now))
                 .toList();
         found =
             found.stream()
-                .flatMap(
-                    before ->
-                        permutations(due).stream()
-                            .map(next -> Stream.concat(before.stream(), next.stream()).toList()))
+                .flatMap(before ->
+                    permutations(due).stream()
+                        .map(next -> Stream.concat(before.stream(), next.stream()).toList()))
                 .limit(ORDERS_MAX)
                 .toList();
       }
@@ -158,10 +155,9 @@ final class Explanation {
       return List.of(List.of());
     }
     return all.stream()
-        .flatMap(
-            first ->
-                permutations(all.stream().filter(each -> each != first).toList()).stream()
-                    .map(rest -> Stream.concat(Stream.of(first), rest.stream()).toList()))
+        .flatMap(first ->
+            permutations(all.stream().filter(each -> each != first).toList()).stream()
+                .map(rest -> Stream.concat(Stream.of(first), rest.stream()).toList()))
         .toList();
   }
 
@@ -206,9 +202,8 @@ final class Explanation {
         plain.send(step);
       }
       if (plain.answers().stream()
-          .anyMatch(
-              each ->
-                  !expected.getOrDefault(each.step().index(), each.text()).equals(each.text()))) {
+          .anyMatch(each ->
+              !expected.getOrDefault(each.step().index(), each.text()).equals(each.text()))) {
         return false;
       }
     }

@@ -161,27 +161,22 @@ final class JavaPrograms {
       factory.inTransaction(session -> session.persist(new Author()));
     }
     try (SessionFactory factory = factory(server, "update", Author.class, Book.class)) {
-      factory.inTransaction(
-          session -> {
-            Book book = new Book();
-            book.author = session.find(Author.class, 1L);
-            session.persist(book);
-          });
+      factory.inTransaction(session -> {
+        Book book = new Book();
+        book.author = session.find(Author.class, 1L);
+        session.persist(book);
+      });
     }
     try (SessionFactory factory = factory(server, "validate", Author.class, Book.class)) {
       for (int i = 0; i < 3; i++) {
-        factory.inTransaction(
-            session -> {
-              Book book = session.find(Book.class, 1L, LockModeType.PESSIMISTIC_WRITE);
-              book.due = book.due.plusSeconds(60);
-            });
+        factory.inTransaction(session -> {
+          Book book = session.find(Book.class, 1L, LockModeType.PESSIMISTIC_WRITE);
+          book.due = book.due.plusSeconds(60);
+        });
       }
       Book book =
-          factory.fromTransaction(
-              session ->
-                  session
-                      .createQuery("from Book b join fetch b.author", Book.class)
-                      .getSingleResult());
+          factory.fromTransaction(session ->
+              session.createQuery("from Book b join fetch b.author", Book.class).getSingleResult());
       return "%s by %s, version %d, due %s"
           .formatted(book.title, book.author.name, book.version, book.due);
     }

@@ -129,7 +129,8 @@ class LostLocksTest {
         CREATE TABLE hall (n int PRIMARY KEY); INSERT INTO hall VALUES (1);
         CREATE TABLE ticket (n int); CREATE TABLE poster (n int);
         CREATE FUNCTION skip() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RETURN NULL; END $$;
-        CREATE TRIGGER skip BEFORE UPDATE ON hall FOR EACH ROW EXECUTE FUNCTION skip()""");
+        CREATE TRIGGER skip BEFORE UPDATE ON hall FOR EACH ROW EXECUTE FUNCTION skip()\
+        """);
     run(one, sale);
     run(other, "CREATE INDEX ON poster (n)");
     run(other, sale + "; COMMIT");

@@ -39,12 +39,14 @@ record Schedule(long seed, String level, int sessions, List<Step> steps) {
         DELETE FROM item; DELETE FROM copy; DELETE FROM total;
         INSERT INTO item VALUES (1, 10, 1), (2, 20, 2);
         INSERT INTO total VALUES (1, 0);
-        INSERT INTO part VALUES (1, 1) RETURNING id $$""";
+        INSERT INTO part VALUES (1, 1) RETURNING id $$\
+      """;
 
   static final String ROWS =
       """
       SELECT r FROM (SELECT 'item' || t::text FROM item t UNION ALL SELECT 'part' || t::text FROM part t
-        UNION ALL SELECT 'total' || t::text FROM total t UNION ALL SELECT 'copy' || t::text FROM copy t) s (r) ORDER BY r""";
+        UNION ALL SELECT 'total' || t::text FROM total t UNION ALL SELECT 'copy' || t::text FROM copy t) s (r) ORDER BY r\
+      """;
 
   /** K is a key that exists at first, N one that does not, A either, and V a value. */
   private static final List<String> STATEMENTS =

@@ -193,16 +193,15 @@ class SchedulesTest {
             .add("seed " + schedule.seed() + " at " + schedule.level() + ", fault " + fault);
     history
         .answers()
-        .forEach(
-            answer ->
-                text.add(
-                    "%2d..%2d %s%s -> %s"
-                        .formatted(
-                            answer.sent(),
-                            answer.done(),
-                            (char) ('a' + answer.step().session()) + ": ",
-                            answer.step().sql(),
-                            answer.text())));
+        .forEach(answer ->
+            text.add(
+                "%2d..%2d %s%s -> %s"
+                    .formatted(
+                        answer.sent(),
+                        answer.done(),
+                        (char) ('a' + answer.step().session()) + ": ",
+                        answer.step().sql(),
+                        answer.text())));
     return text.add(history.rows()).toString();
   }
 }

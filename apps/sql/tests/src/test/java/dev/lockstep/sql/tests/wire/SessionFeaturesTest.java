@@ -63,7 +63,8 @@ class SessionFeaturesTest {
           END $$;
           CREATE FUNCTION make(name text) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
             EXECUTE format('CREATE TABLE %I (n int)', name);
-          END $$""");
+          END $$\
+          """);
     }
   }
 

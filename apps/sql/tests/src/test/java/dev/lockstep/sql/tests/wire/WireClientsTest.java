@@ -66,7 +66,8 @@ class WireClientsTest {
       """
       SELECT count(DISTINCT total) FROM (SELECT sum(abalance) AS total FROM pgbench_accounts
         UNION ALL SELECT sum(tbalance) FROM pgbench_tellers UNION ALL SELECT sum(bbalance) FROM pgbench_branches
-        UNION ALL SELECT sum(delta) FROM pgbench_history) totals""";
+        UNION ALL SELECT sum(delta) FROM pgbench_history) totals\
+      """;
 
   @TempDir static Path folder;
   private static Front group;
@@ -398,20 +399,19 @@ class WireClientsTest {
     for (String mode : List.of("simple", "extended", "prepared")) {
       int master = master();
       FutureTask<String> run =
-          new FutureTask<>(
-              () ->
-                  group.run(
-                      group.front,
-                      "pgbench",
-                      "-n",
-                      "-c",
-                      "4",
-                      "-t",
-                      "25",
-                      "--max-tries",
-                      "1000",
-                      "-M",
-                      mode));
+          new FutureTask<>(() ->
+              group.run(
+                  group.front,
+                  "pgbench",
+                  "-n",
+                  "-c",
+                  "4",
+                  "-t",
+                  "25",
+                  "--max-tries",
+                  "1000",
+                  "-M",
+                  mode));
       new Thread(run).start();
       if (mode.equals("extended")) {
         int before = transactions;

@@ -186,25 +186,25 @@ class WireTest {
     assertThat(
             psql(
                 """
-        SET DateStyle = 'German';
-        SET xmlbinary = hex;
-        VACUUM;
-        SET statement_timeout = '200ms';
-        SELECT pg_advisory_lock(1);
-        DISCARD ALL;
-        SELECT 'held', current_setting('statement_timeout'), pg_backend_pid() > 0;
-        SELECT pg_advisory_unlock(1);
-        CREATE TABLE large (line text);
-        \\copy large from large.txt
-        \\copy large to stdout (format binary)
-        CREATE TABLE numbers (n int);
-        COPY numbers FROM STDIN;
-        1
-        oops
-        \\.
-        SELCT 1;
-        SELECT 'rows', count(*) FROM large;
-        """))
+                SET DateStyle = 'German';
+                SET xmlbinary = hex;
+                VACUUM;
+                SET statement_timeout = '200ms';
+                SELECT pg_advisory_lock(1);
+                DISCARD ALL;
+                SELECT 'held', current_setting('statement_timeout'), pg_backend_pid() > 0;
+                SELECT pg_advisory_unlock(1);
+                CREATE TABLE large (line text);
+                \\copy large from large.txt
+                \\copy large to stdout (format binary)
+                CREATE TABLE numbers (n int);
+                COPY numbers FROM STDIN;
+                1
+                oops
+                \\.
+                SELCT 1;
+                SELECT 'rows', count(*) FROM large;
+                """))
         .containsSubsequence(
             "0A000: \"DateStyle\"",
             "0A000: the setting \"xmlbinary\"",

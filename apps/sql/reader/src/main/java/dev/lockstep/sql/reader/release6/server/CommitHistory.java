@@ -147,10 +147,8 @@ final class CommitHistory {
         RowLock whole = new RowLock(lock.table(), RowLock.WHOLE, mode);
         if (conflict.test(mode, lock.mode())
             && Stream.of(whole, whole.on(lock.key() == RowLock.WHOLE ? SOME : lock.key()))
-                .anyMatch(
-                    each ->
-                        locks.getOrDefault(each, Last.NEVER).foreignTo(tenure)
-                            > effect.version())) {
+                .anyMatch(each ->
+                    locks.getOrDefault(each, Last.NEVER).foreignTo(tenure) > effect.version())) {
           return true;
         }
       }
@@ -162,10 +160,9 @@ final class CommitHistory {
   synchronized boolean isOutdated(Collection<String> tables, long snapshot) {
     return hasDefinitionSince(snapshot)
         || serialized.entrySet().stream()
-            .anyMatch(
-                each ->
-                    each.getValue() > snapshot
-                        && (tables.contains(each.getKey()) || tables.contains(Notes.ALL_TABLES)));
+            .anyMatch(each ->
+                each.getValue() > snapshot
+                    && (tables.contains(each.getKey()) || tables.contains(Notes.ALL_TABLES)));
   }
 
   /**
@@ -196,13 +193,12 @@ final class CommitHistory {
     out.i32(locks.size());
     locks.entrySet().stream()
         .sorted(Map.Entry.comparingByKey(ORDER))
-        .forEach(
-            each ->
-                each.getValue()
-                    .write(
-                        out.text(each.getKey().table())
-                            .i64(each.getKey().key())
-                            .u8(each.getKey().mode().ordinal())));
+        .forEach(each ->
+            each.getValue()
+                .write(
+                    out.text(each.getKey().table())
+                        .i64(each.getKey().key())
+                        .u8(each.getKey().mode().ordinal())));
     any.write(out);
     for (Map<String, Long> versions : List.of(defined, serialized)) {
       out.i32(versions.size());

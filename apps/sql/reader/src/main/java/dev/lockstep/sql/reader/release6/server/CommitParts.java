@@ -85,13 +85,12 @@ final class CommitParts {
 
   void write(ByteWriter out) {
     out.i32(partial.size());
-    partial.forEach(
-        (key, each) ->
-            out.client(key.client())
-                .i64(key.number())
-                .i32(each.total)
-                .i64(each.heardMicros)
-                .bytes(each.bytes.toByteArray()));
+    partial.forEach((key, each) ->
+        out.client(key.client())
+            .i64(key.number())
+            .i32(each.total)
+            .i64(each.heardMicros)
+            .bytes(each.bytes.toByteArray()));
   }
 
   void read(ByteReader in) throws RefusedException {

@@ -86,10 +86,9 @@ final class Execution {
 
   private static boolean hasPlainKey(TableInfo table) {
     return table.columns().stream()
-        .allMatch(
-            each ->
-                !table.primaryKey().contains(each.name())
-                    || PLAIN_KEY.matcher(each.typeName()).matches());
+        .allMatch(each ->
+            !table.primaryKey().contains(each.name())
+                || PLAIN_KEY.matcher(each.typeName()).matches());
   }
 
   private void enter() throws SQLException {

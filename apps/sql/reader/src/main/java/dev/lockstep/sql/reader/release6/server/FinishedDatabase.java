@@ -39,17 +39,16 @@ public final class FinishedDatabase {
   private static Map<String, dev.lockstep.sql.server.engine.SequenceState> converted(
       Map<String, SequenceState> states) {
     Map<String, dev.lockstep.sql.server.engine.SequenceState> converted = new TreeMap<>();
-    states.forEach(
-        (name, each) ->
-            converted.put(
-                name,
-                new dev.lockstep.sql.server.engine.SequenceState(
-                    each.value(),
-                    each.called(),
-                    each.increment(),
-                    each.min(),
-                    each.max(),
-                    each.cycle())));
+    states.forEach((name, each) ->
+        converted.put(
+            name,
+            new dev.lockstep.sql.server.engine.SequenceState(
+                each.value(),
+                each.called(),
+                each.increment(),
+                each.min(),
+                each.max(),
+                each.cycle())));
     return converted;
   }
 
@@ -98,25 +97,23 @@ public final class FinishedDatabase {
   /** The tables with the texts that a checkpoint of PostgreSQL holds. */
   public List<EarlierDatabase.Table> tables() {
     return database.tables().stream()
-        .map(
-            table ->
-                new EarlierDatabase.Table(
-                    table.schema(),
-                    table.name(),
-                    table.stored().stream()
-                        .map(
-                            column ->
-                                new EarlierDatabase.Column(
-                                    column.name(), column.typeName().equals("bytea")))
-                        .toList(),
-                    consumer -> {
-                      EngineTransaction reader = database.begin("", Engine.Patience.LONG);
-                      try {
-                        reader.forEachRow(table, consumer::accept);
-                      } finally {
-                        reader.rollback();
-                      }
-                    }))
+        .map(table ->
+            new EarlierDatabase.Table(
+                table.schema(),
+                table.name(),
+                table.stored().stream()
+                    .map(column ->
+                        new EarlierDatabase.Column(
+                            column.name(), column.typeName().equals("bytea")))
+                    .toList(),
+                consumer -> {
+                  EngineTransaction reader = database.begin("", Engine.Patience.LONG);
+                  try {
+                    reader.forEachRow(table, consumer::accept);
+                  } finally {
+                    reader.rollback();
+                  }
+                }))
         .toList();
   }
 }

@@ -54,12 +54,11 @@ final class Interruptions {
     after = new TreeMap<>();
     earlier
         .states()
-        .forEach(
-            (name, state) -> {
-              if (!now.isStill(name, state)) {
-                before.put(now.source(name), state);
-              }
-            });
+        .forEach((name, state) -> {
+          if (!now.isStill(name, state)) {
+            before.put(now.source(name), state);
+          }
+        });
     now.states().forEach((name, state) -> after.put(now.source(name), state));
     after.keySet().retainAll(before.keySet());
   }
@@ -68,13 +67,12 @@ final class Interruptions {
   void returnDrawn(TransactionKey holder, Sequences sequences) {
     if (holder.equals(yielded)) {
       Map<String, SequenceState> now = sequences.states();
-      before.forEach(
-          (source, state) -> {
-            String name = sequences.sequenceOf(source);
-            if (name != null && Objects.equals(now.get(name), after.get(source))) {
-              sequences.set(Map.of(name, state));
-            }
-          });
+      before.forEach((source, state) -> {
+        String name = sequences.sequenceOf(source);
+        if (name != null && Objects.equals(now.get(name), after.get(source))) {
+          sequences.set(Map.of(name, state));
+        }
+      });
       before.clear();
       after.clear();
     }

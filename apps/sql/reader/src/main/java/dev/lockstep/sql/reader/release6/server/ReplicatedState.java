@@ -127,16 +127,14 @@ final class ReplicatedState {
   byte[] encode() {
     ByteWriter out = new ByteWriter();
     out.i64(version).i64(commands).i64(epoch).i32(counters.size());
-    counters.forEach(
-        (source, counter) ->
-            out.text(source).i64(counter.base()).i64(counter.increment()).i64(counter.next()));
+    counters.forEach((source, counter) ->
+        out.text(source).i64(counter.base()).i64(counter.increment()).i64(counter.next()));
     out.i32(suspicions.size());
-    suspicions.forEach(
-        (client, of) ->
-            out.i64(client.getMostSignificantBits())
-                .i64(client.getLeastSignificantBits())
-                .i32(of.count)
-                .i64(of.lastMicros));
+    suspicions.forEach((client, of) ->
+        out.i64(client.getMostSignificantBits())
+            .i64(client.getLeastSignificantBits())
+            .i32(of.count)
+            .i64(of.lastMicros));
     out.i32(definitions.size());
     definitions.forEach(definition -> out.text(definition.schema).text(definition.sql));
     locks.write(out);

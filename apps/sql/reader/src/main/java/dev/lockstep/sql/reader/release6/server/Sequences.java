@@ -139,13 +139,12 @@ final class Sequences implements Numbers {
   void adopt(Map<String, SequenceState> now, long position) {
     states.keySet().retainAll(now.keySet());
     generations.keySet().retainAll(now.keySet());
-    now.forEach(
-        (name, state) -> {
-          SequenceState before = states.put(name, state);
-          if (before == null || !before.continuesLike(state)) {
-            generations.put(name, position);
-          }
-        });
+    now.forEach((name, state) -> {
+      SequenceState before = states.put(name, state);
+      if (before == null || !before.continuesLike(state)) {
+        generations.put(name, position);
+      }
+    });
   }
 
   Sequences copy() {
@@ -163,11 +162,10 @@ final class Sequences implements Numbers {
     states.keySet().retainAll(earlier.states.keySet());
     generations.keySet().retainAll(earlier.states.keySet());
     generations.putAll(earlier.generations);
-    earlier.states.forEach(
-        (name, then) -> {
-          SequenceState drawn = now.sequenceOf(source(name)) != null ? now.state(name) : then;
-          states.put(name, then.at(drawn.value(), drawn.called()).equals(drawn) ? drawn : then);
-        });
+    earlier.states.forEach((name, then) -> {
+      SequenceState drawn = now.sequenceOf(source(name)) != null ? now.state(name) : then;
+      states.put(name, then.at(drawn.value(), drawn.called()).equals(drawn) ? drawn : then);
+    });
   }
 
   void write(ByteWriter out) {

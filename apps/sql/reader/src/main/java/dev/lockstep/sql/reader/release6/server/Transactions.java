@@ -125,9 +125,8 @@ final class Transactions {
             .falseEndorsers(
                 context.client(), certificate, context.instance(), state.membersOrNull())
             .findFirst()
-            .ifPresent(
-                replica ->
-                    mastership.replace(replica, context.client(), context.timestampMicros()));
+            .ifPresent(replica ->
+                mastership.replace(replica, context.client(), context.timestampMicros()));
         return Publication.PASSED;
       }
       Publication publication = new Publication(speculation, command, lease != null);

@@ -55,12 +55,11 @@ public final class Verification implements AutoCloseable {
 
     this.checker = checker;
     thread =
-        Executors.newSingleThreadExecutor(
-            task -> {
-              Thread made = new Thread(task, "lockstep-" + self + "-sql-verify");
-              made.setDaemon(true);
-              return made;
-            });
+        Executors.newSingleThreadExecutor(task -> {
+          Thread made = new Thread(task, "lockstep-" + self + "-sql-verify");
+          made.setDaemon(true);
+          return made;
+        });
   }
 
   int faults() {
@@ -117,15 +116,13 @@ public final class Verification implements AutoCloseable {
   private long valid(byte[] statement, Map<Integer, byte[]> signatures, Members membersOrNull) {
     return signatures.entrySet().stream()
         .limit(64)
-        .filter(
-            each -> {
-              Bytes key =
-                  membersOrNull == null ? Bytes.EMPTY : membersOrNull.keys().get(each.getKey());
-              return key != null
-                  && (key.length() == 0
-                      ? checker.isValid(each.getKey(), statement, each.getValue())
-                      : checker.isValid(key, statement, each.getValue()));
-            })
+        .filter(each -> {
+          Bytes key = membersOrNull == null ? Bytes.EMPTY : membersOrNull.keys().get(each.getKey());
+          return key != null
+              && (key.length() == 0
+                  ? checker.isValid(each.getKey(), statement, each.getValue())
+                  : checker.isValid(key, statement, each.getValue()));
+        })
         .count();
   }
 
@@ -148,18 +145,17 @@ public final class Verification implements AutoCloseable {
     byte[] digest = certificate.digest();
     return certificate.endorsements().entrySet().stream()
         .limit(members.faults() + 1)
-        .filter(
-            each ->
-                valid(
-                        Certificate.statement(
-                            clusterAt.apply(instance),
-                            client,
-                            certificate.transaction(),
-                            digest,
-                            each.getValue().tenure()),
-                        Map.of(each.getKey(), each.getValue().signature()),
-                        members)
-                    == 0)
+        .filter(each ->
+            valid(
+                    Certificate.statement(
+                        clusterAt.apply(instance),
+                        client,
+                        certificate.transaction(),
+                        digest,
+                        each.getValue().tenure()),
+                    Map.of(each.getKey(), each.getValue().signature()),
+                    members)
+                == 0)
         .map(Map.Entry::getKey);
   }
 
@@ -189,15 +185,14 @@ public final class Verification implements AutoCloseable {
     Map<String, String> mine = byTable(own);
     Map<String, String> theirs = byTable(others);
     List<String> differences = new ArrayList<>();
-    theirs.forEach(
-        (table, digest) -> {
-          String here = mine.get(table);
-          if (here == null) {
-            differences.add("table " + table + " is missing");
-          } else if (!here.equals(digest)) {
-            differences.add("table " + table + " differs");
-          }
-        });
+    theirs.forEach((table, digest) -> {
+      String here = mine.get(table);
+      if (here == null) {
+        differences.add("table " + table + " is missing");
+      } else if (!here.equals(digest)) {
+        differences.add("table " + table + " differs");
+      }
+    });
     mine.keySet().stream()
         .filter(table -> !theirs.containsKey(table))
         .forEach(table -> differences.add("table " + table + " should not exist"));
@@ -208,11 +203,10 @@ public final class Verification implements AutoCloseable {
     Map<String, String> byTable = new LinkedHashMap<>();
     report
         .lines()
-        .forEach(
-            line -> {
-              int tab = line.indexOf('\t');
-              byTable.put(tab < 0 ? line : line.substring(0, tab), line.substring(tab + 1));
-            });
+        .forEach(line -> {
+          int tab = line.indexOf('\t');
+          byTable.put(tab < 0 ? line : line.substring(0, tab), line.substring(tab + 1));
+        });
     return byTable;
   }
 

@@ -46,10 +46,9 @@ public final class Checksums {
   String ofAllRows() {
     String arrays =
         keys.stream()
-            .map(
-                key ->
-                    "CASE WHEN count(*) <= %d THEN ARRAY(SELECT %s FROM lockstep_written) END, "
-                        .formatted(RowLock.ROWS_MAX, key))
+            .map(key ->
+                "CASE WHEN count(*) <= %d THEN ARRAY(SELECT %s FROM lockstep_written) END, "
+                    .formatted(RowLock.ROWS_MAX, key))
             .collect(Collectors.joining());
     return "WITH lockstep_written AS ("
         + ofEachRow()

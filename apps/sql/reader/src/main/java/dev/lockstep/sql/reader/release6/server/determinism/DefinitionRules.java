@@ -149,10 +149,8 @@ public final class DefinitionRules {
     for (Token token : tokens.list()) {
       if (token.isName()
           && tables.stream()
-              .anyMatch(
-                  each ->
-                      each.endsWith(
-                          "." + Dialect.quoted(Rewriter.stored(token, names.dialect()))))) {
+              .anyMatch(each ->
+                  each.endsWith("." + Dialect.quoted(Rewriter.stored(token, names.dialect()))))) {
         throw refused(
             "the rows of "
                 + token.text()
@@ -371,10 +369,9 @@ public final class DefinitionRules {
       if (scan.castsTextToTime
           && names.isText(column.name())
           && tokens.list().stream()
-              .anyMatch(
-                  token ->
-                      token.isName()
-                          && Rewriter.stored(token, names.dialect()).equals(column.name()))) {
+              .anyMatch(token ->
+                  token.isName()
+                      && Rewriter.stored(token, names.dialect()).equals(column.name()))) {
         obstacles.add(
             new Obstacle(
                 rows + " WHERE " + TimeTexts.condition(column.name()),

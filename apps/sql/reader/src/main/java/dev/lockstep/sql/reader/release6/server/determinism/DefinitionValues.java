@@ -113,13 +113,12 @@ final class DefinitionValues {
     return table.columns().stream()
         .map(TableInfo.Column::name)
         .filter(named::contains)
-        .map(
-            column ->
-                new DefinitionRules.Obstacle(
-                    "SELECT 1 FROM " + table.qualified() + " WHERE " + TimeWords.condition(column),
-                    "column "
-                        + column
-                        + " has texts such as 'now', which each replica would read from its own clock; update them first"))
+        .map(column ->
+            new DefinitionRules.Obstacle(
+                "SELECT 1 FROM " + table.qualified() + " WHERE " + TimeWords.condition(column),
+                "column "
+                    + column
+                    + " has texts such as 'now', which each replica would read from its own clock; update them first"))
         .toList();
   }
 

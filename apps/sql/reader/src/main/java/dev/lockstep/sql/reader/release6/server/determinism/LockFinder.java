@@ -89,10 +89,9 @@ final class LockFinder {
         && !tokens.is(tokens.size() - 2, "DELETE", "UPDATE")) {
       byName
           .values()
-          .forEach(
-              all ->
-                  all.forEach(
-                      table -> locks.add(targets.whole(table.qualified(), RowLock.Mode.WRITE))));
+          .forEach(all ->
+              all.forEach(
+                  table -> locks.add(targets.whole(table.qualified(), RowLock.Mode.WRITE))));
     }
     return locks.stream().map(RowLock::table).collect(Collectors.toSet());
   }

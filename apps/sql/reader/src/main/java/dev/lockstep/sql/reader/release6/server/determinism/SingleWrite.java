@@ -140,12 +140,11 @@ final class SingleWrite {
     Set<String> unique = new HashSet<>();
     schema
         .uniqueColumns()
-        .forEach(
-            (name, columns) -> {
-              if (schema.isPartOf(name, table.qualified())) {
-                unique.addAll(columns);
-              }
-            });
+        .forEach((name, columns) -> {
+          if (schema.isPartOf(name, table.qualified())) {
+            unique.addAll(columns);
+          }
+        });
     return assigns(unique);
   }
 

@@ -101,12 +101,10 @@ public final class AllocationMeter {
   /** An error in H2's storage or in a class initializer would outlast the statement. */
   private static boolean mayThrow() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames.noneMatch(
-                    frame ->
-                        frame.getClassName().startsWith("org.h2.mvstore.")
-                            || frame.getMethodName().equals("<clinit>")));
+        .walk(frames ->
+            frames.noneMatch(frame ->
+                frame.getClassName().startsWith("org.h2.mvstore.")
+                    || frame.getMethodName().equals("<clinit>")));
   }
 
   /** Counts an array that is about to be allocated. A length that has overflowed counts as huge. */

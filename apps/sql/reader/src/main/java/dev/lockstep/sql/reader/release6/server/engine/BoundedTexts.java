@@ -41,15 +41,14 @@ public final class BoundedTexts {
   /** Statements that make them known to a database. */
   static List<String> definitions() {
     return METHODS.entrySet().stream()
-        .map(
-            each ->
-                "CREATE ALIAS "
-                    + inPlaceOf(each.getKey())
-                    + " DETERMINISTIC FOR '"
-                    + BoundedTexts.class.getName()
-                    + "."
-                    + each.getValue()
-                    + "'")
+        .map(each ->
+            "CREATE ALIAS "
+                + inPlaceOf(each.getKey())
+                + " DETERMINISTIC FOR '"
+                + BoundedTexts.class.getName()
+                + "."
+                + each.getValue()
+                + "'")
         .toList();
   }
 

@@ -90,9 +90,8 @@ final class H2Catalog {
             .filter(column -> !column.isGenerated())
             .map(Column::getType);
     return Stream.concat(domains, columns)
-        .anyMatch(
-            type ->
-                type.getValueType() != Value.ROW && type.getPrecision() > BoundedTexts.LENGTH_MAX);
+        .anyMatch(type ->
+            type.getValueType() != Value.ROW && type.getPrecision() > BoundedTexts.LENGTH_MAX);
   }
 
   /** The names of the views whose query H2 can compile as the tables are now. */
@@ -149,13 +148,12 @@ final class H2Catalog {
   }
 
   static void position(Map<String, Sequence> sequences, Map<String, SequenceState> states) {
-    states.forEach(
-        (name, state) -> {
-          Sequence sequence = sequences.get(name);
-          if (sequence != null) {
-            H2Internals.move(sequence, state.next());
-          }
-        });
+    states.forEach((name, state) -> {
+      Sequence sequence = sequences.get(name);
+      if (sequence != null) {
+        H2Internals.move(sequence, state.next());
+      }
+    });
   }
 
   static DatabaseSchema schema(Database database) {

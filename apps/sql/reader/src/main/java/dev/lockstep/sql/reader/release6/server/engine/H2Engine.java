@@ -241,7 +241,8 @@ public final class H2Engine extends JdbcEngine {
       FROM INFORMATION_SCHEMA.TABLES T JOIN INFORMATION_SCHEMA.COLUMNS C
           ON T.TABLE_SCHEMA = C.TABLE_SCHEMA AND T.TABLE_NAME = C.TABLE_NAME
       WHERE T.TABLE_TYPE = 'BASE TABLE' AND T.TABLE_SCHEMA <> 'INFORMATION_SCHEMA'
-      ORDER BY T.TABLE_SCHEMA, T.TABLE_NAME, C.ORDINAL_POSITION""";
+      ORDER BY T.TABLE_SCHEMA, T.TABLE_NAME, C.ORDINAL_POSITION\
+      """;
 
   /** Read from the index: KEY_COLUMN_USAGE keeps the old name of a renamed column. */
   private static final String KEYS =
@@ -250,7 +251,8 @@ public final class H2Engine extends JdbcEngine {
       FROM INFORMATION_SCHEMA.INDEXES T JOIN INFORMATION_SCHEMA.INDEX_COLUMNS K
           ON T.INDEX_SCHEMA = K.INDEX_SCHEMA AND T.INDEX_NAME = K.INDEX_NAME
       WHERE T.INDEX_TYPE_NAME = 'PRIMARY KEY'
-      ORDER BY K.TABLE_SCHEMA, K.TABLE_NAME, K.ORDINAL_POSITION""";
+      ORDER BY K.TABLE_SCHEMA, K.TABLE_NAME, K.ORDINAL_POSITION\
+      """;
 
   @Override
   public List<TableInfo> tables() throws SQLException {

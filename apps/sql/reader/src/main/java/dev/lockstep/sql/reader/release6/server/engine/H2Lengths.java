@@ -20,12 +20,14 @@ final class H2Lengths {
           ON T.TABLE_SCHEMA = C.TABLE_SCHEMA AND T.TABLE_NAME = C.TABLE_NAME
       WHERE T.TABLE_TYPE = 'BASE TABLE' AND T.TABLE_SCHEMA <> 'INFORMATION_SCHEMA'
           AND C.IS_GENERATED = 'NEVER' AND C.DOMAIN_NAME IS NULL
-          AND C.CHARACTER_OCTET_LENGTH >""";
+          AND C.CHARACTER_OCTET_LENGTH >\
+      """;
 
   private static final String LONG_DOMAINS =
       """
       SELECT DOMAIN_SCHEMA, DOMAIN_NAME FROM INFORMATION_SCHEMA.DOMAINS
-      WHERE CHARACTER_OCTET_LENGTH >""";
+      WHERE CHARACTER_OCTET_LENGTH >\
+      """;
 
   /**
    * Texts that are put together of stored ones could grow with each statement until nobody has the

@@ -42,14 +42,10 @@ final class H2Locks {
   }
 
   Set<RowLock> found() throws SQLException {
-    removedParents.forEach(
-        (reference, removed) -> {
-          String name = nameOf(reference);
-          removed
-              .byKey
-              .keySet()
-              .forEach(key -> locks.add(new RowLock(name, key, RowLock.Mode.UPDATE)));
-        });
+    removedParents.forEach((reference, removed) -> {
+      String name = nameOf(reference);
+      removed.byKey.keySet().forEach(key -> locks.add(new RowLock(name, key, RowLock.Mode.UPDATE)));
+    });
     for (Map.Entry<ConstraintReferential, Difference> each : addedChildren.entrySet()) {
       String name = nameOf(each.getKey());
       for (Value[] added : each.getValue().byKey.values()) {
@@ -121,12 +117,11 @@ final class H2Locks {
 
   /** A second pass after {@link #addTable}: a key that an old version had needs no parent. */
   void excuseOrphan(TableInfo info, Row row, int sign) {
-    addedChildren.forEach(
-        (reference, orphans) -> {
-          if (sign < 0 && reference.getTable() == tableOf(info)) {
-            orphans.byKey.remove(keyOf(values(row, columns(reference.getColumns()))));
-          }
-        });
+    addedChildren.forEach((reference, orphans) -> {
+      if (sign < 0 && reference.getTable() == tableOf(info)) {
+        orphans.byKey.remove(keyOf(values(row, columns(reference.getColumns()))));
+      }
+    });
   }
 
   private Table tableOf(TableInfo info) {
@@ -183,10 +178,9 @@ final class H2Locks {
     while (cursor.next()) {
       Row parent = cursor.get();
       if (Arrays.stream(columns)
-          .allMatch(
-              each ->
-                  session.areEqual(
-                      parent.getValue(each.getColumnId()), wanted.getValue(each.getColumnId())))) {
+          .allMatch(each ->
+              session.areEqual(
+                  parent.getValue(each.getColumnId()), wanted.getValue(each.getColumnId())))) {
         return OptionalLong.of(keyOf(values(parent, columns)));
       }
     }

@@ -62,23 +62,20 @@ final class H2TransactionControl extends RowWriter implements TransactionControl
   @Override
   public Recording stopRecording(int bytesMax) throws SQLException {
     Collector collector = new Collector(bytesMax);
-    return AllocationMeter.metered(
-        () -> {
-          recorded().forEachVersion(collector::add);
-          recordedRows = Math.max(collector.oldRows, collector.newRows);
-          return new Recording(
-              collector.checksum, collector.bytesLeft < 0 ? null : collector.changes);
-        });
+    return AllocationMeter.metered(() -> {
+      recorded().forEachVersion(collector::add);
+      recordedRows = Math.max(collector.oldRows, collector.newRows);
+      return new Recording(collector.checksum, collector.bytesLeft < 0 ? null : collector.changes);
+    });
   }
 
   @Override
   public Set<RowLock> locks(@Nullable RowChanges changes) throws SQLException {
     H2Locks locks = new H2Locks(session);
-    return AllocationMeter.metered(
-        () -> {
-          recorded().forEachVersion(locks::add);
-          return locks.found();
-        });
+    return AllocationMeter.metered(() -> {
+      recorded().forEachVersion(locks::add);
+      return locks.found();
+    });
   }
 
   @Override

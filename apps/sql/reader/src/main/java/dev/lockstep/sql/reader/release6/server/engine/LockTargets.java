@@ -34,13 +34,11 @@ public final class LockTargets {
     Map<String, Set<String>> neighbours = new HashMap<>();
     schema
         .parents()
-        .forEach(
-            (part, parents) ->
-                parents.forEach(
-                    parent -> {
-                      DatabaseSchema.put(neighbours, part, parent);
-                      DatabaseSchema.put(neighbours, parent, part);
-                    }));
+        .forEach((part, parents) ->
+            parents.forEach(parent -> {
+              DatabaseSchema.put(neighbours, part, parent);
+              DatabaseSchema.put(neighbours, parent, part);
+            }));
     for (String table : neighbours.keySet()) {
       SortedSet<String> found = new TreeSet<>();
       for (Deque<String> open = new ArrayDeque<>(List.of(table)); !open.isEmpty(); ) {

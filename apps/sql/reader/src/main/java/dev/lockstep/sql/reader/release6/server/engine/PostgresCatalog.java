@@ -28,7 +28,8 @@ final class PostgresCatalog {
       WITH r AS NOT MATERIALIZED (
         SELECT c.oid, c.relname, c.relkind, c.relforcerowsecurity,
             '"' || replace(n.nspname, '"', '""') || '"."' || replace(c.relname, '"', '""') || '"' AS name
-        FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE"""
+        FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE\
+      """
           + OURS
           + ") ";
 
@@ -52,7 +53,8 @@ final class PostgresCatalog {
           WHERE r.relkind IN ('r', 'p', 'v') AND a.attnum > 0 AND NOT a.attisdropped
               AND a.attgenerated = ''
               AND (d.oid IS NOT NULL OR a.attidentity <> '' OR t.typdefault IS NOT NULL)
-          ORDER BY r.name COLLATE "C", a.attnum""";
+          ORDER BY r.name COLLATE "C", a.attnum\
+          """;
 
   private static final String UNIQUE_COLUMNS =
       RELATIONS
@@ -62,7 +64,8 @@ final class PostgresCatalog {
           WHERE (i.indisunique OR i.indisexclusion) AND a.attnum > 0
               AND (a.attnum = ANY (i.indkey) OR i.indexprs IS NOT NULL OR i.indpred IS NOT NULL
                   OR EXISTS (SELECT FROM pg_attribute g WHERE g.attrelid = r.oid
-                      AND g.attnum = ANY (i.indkey) AND g.attgenerated <> ''))""";
+                      AND g.attnum = ANY (i.indkey) AND g.attgenerated <> ''))\
+          """;
 
   private static final String REFERENCES =
       RELATIONS
@@ -86,14 +89,16 @@ final class PostgresCatalog {
                 LEFT JOIN pg_type t ON t.oid = o.oprright AND t.typnamespace = 'pg_catalog'::regnamespace
                 LEFT JOIN pg_collation l ON l.oid = f.attcollation ORDER BY u.n)
           FROM pg_constraint k JOIN r ON r.oid = k.conrelid LEFT JOIN r p ON p.oid = k.confrelid
-          WHERE k.conparentid = 0 AND (k.contype = 'f' OR k.contype IN ('p', 'u') AND k.condeferrable)""";
+          WHERE k.conparentid = 0 AND (k.contype = 'f' OR k.contype IN ('p', 'u') AND k.condeferrable)\
+          """;
 
   private static final String PARENTS =
       RELATIONS
           + """
           SELECT r.name, p.name
           FROM pg_inherits i JOIN r ON r.oid = i.inhrelid JOIN r p ON p.oid = i.inhparent
-          WHERE r.relkind IN ('r', 'p')""";
+          WHERE r.relkind IN ('r', 'p')\
+          """;
 
   private static final String TRIGGERS =
       RELATIONS
@@ -114,7 +119,8 @@ final class PostgresCatalog {
         ELSE coalesce(pg_get_expr(p.proargdefaults, 0) || '; ', '') || p.prosrc END
       FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace
       WHERE (p.prokind = 'a'
-          OR p.prolang <> (SELECT oid FROM pg_language WHERE lanname = 'internal')) AND"""
+          OR p.prolang <> (SELECT oid FROM pg_language WHERE lanname = 'internal')) AND\
+      """
           + OURS;
 
   /** Each row is the reason for a refusal. */
@@ -148,7 +154,8 @@ final class PostgresCatalog {
           SELECT 'function ' || p.proname || ' may set search_path, but no other setting'
           FROM pg_proc p, unnest(p.proconfig) setting
           WHERE p.oid >= 16384 AND setting NOT LIKE 'search\\_path=%'
-            AND p.pronamespace::regnamespace::text <> '@'"""
+            AND p.pronamespace::regnamespace::text <> '@'\
+          """
               .replace("@", EngineControl.OWN_SCHEMA);
 
   private static final String WITHOUT_COLUMNS =
@@ -156,7 +163,8 @@ final class PostgresCatalog {
           + """
           SELECT name FROM r WHERE relkind = 'r' AND NOT EXISTS (
               SELECT FROM pg_attribute
-              WHERE attrelid = r.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '')""";
+              WHERE attrelid = r.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '')\
+          """;
 
   private static final String UNRECORDED =
       RELATIONS

@@ -52,12 +52,11 @@ final class PostgresConstraints {
   /** The written tables that hold rows of a table: itself, or its partitions. */
   private List<TableInfo> written(@Nullable String whole) {
     return changes.tables().stream()
-        .filter(
-            name ->
-                name.equals(whole)
-                    || (whole != null
-                        && layout.partitioned().contains(whole)
-                        && layout.schema().isPartOf(name, whole)))
+        .filter(name ->
+            name.equals(whole)
+                || (whole != null
+                    && layout.partitioned().contains(whole)
+                    && layout.schema().isPartOf(name, whole)))
         .map(layout.tables()::get)
         .filter(Objects::nonNull)
         .toList();

@@ -48,7 +48,8 @@ public final class PostgresSessionFunctions {
       """
       IF coalesce(pg_catalog.current_setting('lockstep.tag', true), '') = '' THEN
         RAISE feature_not_supported USING MESSAGE = 'this function cannot be called in a definition';
-      END IF;""";
+      END IF;\
+      """;
 
   private static final String RECORD =
       """
@@ -166,13 +167,14 @@ public final class PostgresSessionFunctions {
 
   private static String tell(char kind, String schema, String name, String hint) {
     return """
-        used := pg_catalog.current_setting('lockstep.used');
-        IF pg_catalog.set_config('lockstep.used', (used + pg_catalog.octet_length(content) + pg_catalog.octet_length(%s) + %d)::pg_catalog.text, true)::bigint
-            > pg_catalog.current_setting('lockstep.room')::bigint THEN
-          RAISE assert_failure USING MESSAGE = '%s';
-        END IF;
-        RAISE INFO USING MESSAGE = pg_catalog.current_setting('lockstep.tag') || '%c' || used,
-          DETAIL = content, SCHEMA = %s, TABLE = %s, HINT = %1$s;"""
+    used := pg_catalog.current_setting('lockstep.used');
+    IF pg_catalog.set_config('lockstep.used', (used + pg_catalog.octet_length(content) + pg_catalog.octet_length(%s) + %d)::pg_catalog.text, true)::bigint
+        > pg_catalog.current_setting('lockstep.room')::bigint THEN
+      RAISE assert_failure USING MESSAGE = '%s';
+    END IF;
+    RAISE INFO USING MESSAGE = pg_catalog.current_setting('lockstep.tag') || '%c' || used,
+      DETAIL = content, SCHEMA = %s, TABLE = %s, HINT = %1$s;\
+    """
         .formatted(hint, MESSAGE_BYTES, TOO_LARGE, kind, schema, name);
   }
 

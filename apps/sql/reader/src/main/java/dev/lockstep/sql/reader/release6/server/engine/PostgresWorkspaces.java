@@ -14,7 +14,8 @@ public final class PostgresWorkspaces {
   private static final String UNSTABLE_CHECKS =
       """
       SELECT FROM pg_constraint WHERE contype = 'c' AND oid >= 16384 AND (conbin::text ~ 'COERCEVIAIO' OR EXISTS (
-        SELECT FROM regexp_matches(conbin::text, 'funcid (\\d+)', 'g') m JOIN pg_proc p ON p.oid = m[1]::oid WHERE provolatile <> 'i')) LIMIT 1""";
+        SELECT FROM regexp_matches(conbin::text, 'funcid (\\d+)', 'g') m JOIN pg_proc p ON p.oid = m[1]::oid WHERE provolatile <> 'i')) LIMIT 1\
+      """;
 
   private final PostgresEngine engine;
   private final PostgresControl control;

@@ -32,7 +32,8 @@ public final class ScriptSource {
           format('ALTER TABLE %s ENABLE %sTRIGGER %I', tgrelid::regclass,
               CASE tgenabled WHEN 'A' THEN 'ALWAYS ' ELSE '' END, tgname)
       FROM pg_trigger t JOIN pg_class c ON c.oid = tgrelid
-      WHERE NOT tgisinternal AND tgenabled IN ('O', 'A') AND relkind = 'r' AND tgname <> '"""
+      WHERE NOT tgisinternal AND tgenabled IN ('O', 'A') AND relkind = 'r' AND tgname <> '\
+      """
           + EngineControl.OWN_SCHEMA
           + "'";
 
@@ -69,10 +70,9 @@ public final class ScriptSource {
   /** Statements that put sequences at their positions. */
   public static List<String> positions(Dialect dialect, Map<String, SequenceState> states) {
     List<String> statements = new ArrayList<>();
-    states.forEach(
-        (name, state) ->
-            statements.add(
-                dialect == Dialect.H2 ? h2Position(name, state) : postgresPosition(name, state)));
+    states.forEach((name, state) ->
+        statements.add(
+            dialect == Dialect.H2 ? h2Position(name, state) : postgresPosition(name, state)));
     return statements;
   }
 
