@@ -22,12 +22,11 @@
   <dependencies>
     <dependency>
       <groupId>dev.lockstep</groupId>
-      <artifactId>lockstep-sql-client</artifactId>
+      <artifactId>lockstep-sql-wire</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
-      <scope>test</scope>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
     </dependency>
     <!-- Only for the self-contained jar, which logs through java.util.logging. -->
     <dependency>

@@ -21,10 +21,6 @@
       <artifactId>lockstep-sql-server</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.lockstep</groupId>
-      <artifactId>lockstep-sql-driver</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.github.jsqlparser</groupId>
       <artifactId>jsqlparser</artifactId>
     </dependency>

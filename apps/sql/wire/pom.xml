@@ -22,7 +22,7 @@
     </dependency>
     <dependency>
       <groupId>dev.lockstep</groupId>
-      <artifactId>lockstep-sql-driver</artifactId>
+      <artifactId>lockstep-sql-client</artifactId>
     </dependency>
   </dependencies>
 </project>

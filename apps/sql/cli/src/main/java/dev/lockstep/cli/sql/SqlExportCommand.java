@@ -75,9 +75,8 @@ public final class SqlExportCommand implements Callable<Integer> {
     ScriptWriter writer = new ScriptWriter(out);
     Timer progress =
         ProgressLines.inBackground(spec.commandLine().getErr(), () -> writer.rows() + " rows");
-    try (Connection connection = target.connect()) {
-      connection.getMetaData().getDatabaseProductName(); // fails soon if no replica runs
-      connection.setNetworkTimeout(Runnable::run, PAGE_TIMEOUT_MILLIS);
+    try (Connection connection = target.connect(PAGE_TIMEOUT_MILLIS)) {
+
       writer.write(connection);
       return writer.rows();
     } catch (SQLException e) {

@@ -117,10 +117,10 @@ public final class SqlImportCommand implements Callable<Integer> {
   private long load(ScriptSurvey survey, ScriptReport report) throws IOException, SQLException {
     position = "connecting";
     try (InputStream bytes = open();
-        Connection connection = target.connect()) {
+        Connection connection = target.connect(STATEMENT_TIMEOUT_MILLIS)) {
       ScriptInput input = options.input(bytes);
       ScriptRunner runner = new ScriptRunner(connection, input, survey, null, report);
-      connection.setNetworkTimeout(Runnable::run, STATEMENT_TIMEOUT_MILLIS);
+
       String total = survey.lines() == 0 ? "" : " of " + survey.lines();
       for (String text = input.next(); text != null && !report.isStopped(); text = input.next()) {
         position = "line " + input.line() + total;

@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.Properties;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -35,11 +36,24 @@ final class Target {
     return place.startsWith("jdbc:") ? place : PREFIX + place;
   }
 
-  /** A connection as a program gets it, with auto-commit on. */
+  /** A connection with auto-commit on. */
   Connection connect() throws SQLException {
-    return user.isEmpty() && password.isEmpty()
-        ? DriverManager.getConnection(url())
-        : DriverManager.getConnection(url(), user, password);
+    return connect(new Properties());
+  }
+
+  /** The same, with another timeout for the statements of a replicated database. */
+  Connection connect(int timeoutMillis) throws SQLException {
+    Properties properties = new Properties();
+    properties.put("timeoutMillis", Integer.toString(timeoutMillis));
+    return connect(properties);
+  }
+
+  private Connection connect(Properties properties) throws SQLException {
+    if (!user.isEmpty() || !password.isEmpty()) {
+      properties.put("user", user);
+      properties.put("password", password);
+    }
+    return DriverManager.getConnection(url(), properties);
   }
 
   /**

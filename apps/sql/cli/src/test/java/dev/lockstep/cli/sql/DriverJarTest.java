@@ -65,7 +65,7 @@ class DriverJarTest {
     try (JarFile file = new JarFile(jar.toFile())) {
       assertThat(file.stream().map(JarEntry::getName).filter(name -> name.endsWith(".class")))
           .contains("dev/lockstep/sql/jdbc/LockstepDriver.class")
-          .allMatch(name -> name.startsWith("dev/lockstep/"));
+          .allMatch(name -> name.matches("(dev/lockstep|org/postgresql)/.*"));
     }
   }
 

@@ -59,9 +59,7 @@ class MigrationKillTest {
   private static Connection connect() throws SQLException {
     Connection connection =
         DriverManager.getConnection(
-            "jdbc:lockstep:"
-                + folder.resolve("shop")
-                + "?transactionalDdl=true&timeoutMillis=180000");
+            "jdbc:lockstep:" + folder.resolve("shop") + "?timeoutMillis=180000");
     connection.setAutoCommit(false);
     return connection;
   }

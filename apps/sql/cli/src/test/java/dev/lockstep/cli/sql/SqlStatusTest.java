@@ -62,8 +62,7 @@ class SqlStatusTest {
       }
       // A committee would refuse the change. With the schema lease, each replica executes it.
       try (Connection leased =
-          DriverManager.getConnection(
-              "jdbc:lockstep:" + shop + "?timeoutMillis=15000&transactionalDdl=true")) {
+          DriverManager.getConnection("jdbc:lockstep:" + shop + "?timeoutMillis=15000")) {
         leased.setAutoCommit(false);
         leased.createStatement().execute("create table u (id int)");
         assertThatThrownBy(() -> leased.createStatement().execute("update t set n = n + 1"))

@@ -11,37 +11,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import org.postgresql.PGProperty;
 
 /**
  * What a URL says: {@code jdbc:lockstep:FOLDER?name=value&...}, or {@code @NAME} instead of a
  * folder.
  *
- * @param text the URL as it was given
  * @param clientFolderOrNull with the client's keys and the addresses of the replicas
  * @param clientNameOrNull of a client that the program made itself; one of both is there
  * @param timeoutMillis how long a call waits for the group
- * @param readOnly whether connections begin as read-only
- * @param schemaOrNull in which names are sought at first
- * @param transactionalDdlOrNull whether definitions are a part of their transactions; null for
- *     wherever the group can do that
+ * @param properties for pgJDBC
  */
 record ConnectionUrl(
-    String text,
     Path clientFolderOrNull,
     String clientNameOrNull,
     int timeoutMillis,
-    boolean readOnly,
-    String schemaOrNull,
-    Boolean transactionalDdlOrNull) {
+    Map<String, String> properties) {
 
   static final String PREFIX = "jdbc:lockstep:";
   static final String TIMEOUT = "timeoutMillis";
-  static final String READ_ONLY = "readOnly";
-  static final String SCHEMA = "schema";
-  static final String TRANSACTIONAL_DDL = "transactionalDdl";
+
+  private static final String SCHEMA = "schema";
+  private static final String TRANSACTIONAL_DDL = "transactionalDdl";
   static final int TIMEOUT_DEFAULT_MILLIS = 30_000;
 
-  private static final List<String> NAMES = List.of(TIMEOUT, READ_ONLY, SCHEMA, TRANSACTIONAL_DDL);
+  private static final List<String> NAMES = List.of(TIMEOUT, SCHEMA, TRANSACTIONAL_DDL);
 
   /** The folder of the client within that of a cluster on this machine. */
   private static final String CLIENT = "client";
@@ -70,13 +64,13 @@ record ConnectionUrl(
           throw bad("'" + pair + "' in the URL is not of the form name=value.");
         }
         String name = pair.substring(0, equals);
-        if (!NAMES.contains(name)) {
+        if (!NAMES.contains(name) && PGProperty.forName(name) == null) {
           throw bad(
               "The URL has an unknown property '"
                   + name
                   + "'; there are "
-                  + String.join(", ", NAMES)
-                  + ".");
+                  + TIMEOUT
+                  + " and those of pgJDBC.");
         }
         try {
           properties.put(
@@ -89,16 +83,16 @@ record ConnectionUrl(
     more.stringPropertyNames().forEach(name -> properties.put(name, more.getProperty(name)));
     String place = question < 0 ? rest : rest.substring(0, question);
     boolean named = place.startsWith("@");
+    if ("false".equals(properties.get(TRANSACTIONAL_DDL))) {
+      throw bad("DDL is always part of its transaction; remove " + TRANSACTIONAL_DDL + ".");
+    } else if (properties.containsKey(SCHEMA)) {
+      properties.put("currentSchema", '"' + properties.get(SCHEMA).replace("\"", "\"\"") + '"');
+    }
     return new ConnectionUrl(
-        url,
         named ? null : folder(place),
         named ? place.substring(1) : null,
         timeout(properties.get(TIMEOUT)),
-        truth(READ_ONLY, properties.get(READ_ONLY)),
-        properties.get(SCHEMA),
-        properties.containsKey(TRANSACTIONAL_DDL)
-            ? truth(TRANSACTIONAL_DDL, properties.get(TRANSACTIONAL_DDL))
-            : null);
+        properties);
   }
 
   private static Path folder(String text) throws SQLException {
@@ -149,16 +143,6 @@ record ConnectionUrl(
       // Said below.
     }
     throw bad(TIMEOUT + " is '" + textOrNull + "' but must be a positive number.");
-  }
-
-  private static boolean truth(String name, String textOrNull) throws SQLException {
-    if (textOrNull == null || textOrNull.equals("false")) {
-      return false;
-    }
-    if (textOrNull.equals("true")) {
-      return true;
-    }
-    throw bad(name + " is '" + textOrNull + "' but must be true or false.");
   }
 
   private static SQLException bad(String sentence) {

@@ -1,7 +1,6 @@
 package dev.lockstep.sql.jdbc;
 
 import dev.lockstep.sql.client.SqlErrors;
-import dev.lockstep.sql.jdbc.refused.Refusal;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -11,7 +10,7 @@ import java.util.logging.Logger;
 import javax.sql.DataSource;
 
 /**
- * A source of connections to one replicated database. It pools nothing: a connection costs nothing
+ * A source of connections to one replicated database. It pools nothing: a connection costs little
  * to open, and all of them share the links to the replicas.
  */
 public final class LockstepDataSource implements DataSource {
@@ -67,10 +66,9 @@ public final class LockstepDataSource implements DataSource {
   @Override
   public void setLoginTimeout(int seconds) throws SQLException {
     if (seconds != 0) {
-      throw Refusal.because(
-          "A connection is open at once; how long a call waits for the group is "
-              + ConnectionUrl.TIMEOUT
-              + " in the URL.");
+      throw new SQLFeatureNotSupportedException(
+          "How long a call waits for the group is " + ConnectionUrl.TIMEOUT + " in the URL.",
+          "0A000");
     }
   }
 
@@ -81,12 +79,15 @@ public final class LockstepDataSource implements DataSource {
 
   @Override
   public Logger getParentLogger() throws SQLFeatureNotSupportedException {
-    throw Refusal.of("DataSource.getParentLogger");
+    throw new SQLFeatureNotSupportedException("The driver logs through SLF4J.", "0A000");
   }
 
   @Override
   public <T> T unwrap(Class<T> type) throws SQLException {
-    return Wrappers.unwrap(this, type);
+    if (!isWrapperFor(type)) {
+      throw new SQLException("This is no " + type.getName() + ".", "22023");
+    }
+    return type.cast(this);
   }
 
   @Override

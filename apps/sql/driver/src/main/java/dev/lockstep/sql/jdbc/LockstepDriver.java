@@ -2,27 +2,29 @@ package dev.lockstep.sql.jdbc;
 
 import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlErrors;
-import dev.lockstep.sql.jdbc.refused.Refusal;
+import dev.lockstep.sql.wire.LocalFront;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.DriverManager;
 import java.sql.DriverPropertyInfo;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.logging.Logger;
 
 /**
- * The driver for URLs that begin with {@code jdbc:lockstep:}. Connections of one folder share one
- * client, which is closed a while after the last of them.
+ * The driver for URLs that begin with {@code jdbc:lockstep:}. Its connections are those of pgJDBC,
+ * to a front in this process. Those of one folder share one client, which is closed a while after
+ * the last of them.
  */
 public final class LockstepDriver implements Driver {
-  static final int MAJOR_VERSION = 0;
-  static final int MINOR_VERSION = 1;
+  private static final int MAJOR_VERSION = 0;
+  private static final int MINOR_VERSION = 1;
 
   private static final SharedClients CLIENTS = SharedClients.ofGroups();
-  private static final Map<String, SqlClient> NAMED = new ConcurrentHashMap<>();
+  private static final Map<String, LocalFront> NAMED = new ConcurrentHashMap<>();
 
   static {
     try {
@@ -50,8 +52,8 @@ public final class LockstepDriver implements Driver {
    * @throws IllegalStateException if another client has that name
    */
   public static void name(String name, SqlClient client) {
-    SqlClient before = NAMED.putIfAbsent(name, client);
-    if (before != null && before != client) {
+    LocalFront before = NAMED.putIfAbsent(name, new LocalFront(client));
+    if (before != null && before.client() != client) {
       throw new IllegalStateException("Another client has the name '" + name + "'");
     }
   }
@@ -63,16 +65,16 @@ public final class LockstepDriver implements Driver {
 
   static Connection open(ConnectionUrl url) throws SQLException {
     if (url.clientNameOrNull() != null) {
-      SqlClient named = NAMED.get(url.clientNameOrNull());
+      LocalFront named = NAMED.get(url.clientNameOrNull());
       if (named == null) {
         throw SqlErrors.exception(
             "08001", "This program has no client with the name '" + url.clientNameOrNull() + "'.");
       }
-      return new LockstepConnection(named, url, () -> {});
+      return FrontSockets.connect(named, url, () -> {});
     }
     SharedClients.Lease lease = CLIENTS.lease(url.clientFolderOrNull());
     try {
-      return new LockstepConnection(lease.client(), url, lease::release);
+      return FrontSockets.connect(lease.front(), url, lease::release);
     } catch (SQLException | RuntimeException e) {
       lease.release();
       throw e;
@@ -86,24 +88,16 @@ public final class LockstepDriver implements Driver {
 
   @Override
   public DriverPropertyInfo[] getPropertyInfo(String url, Properties info) {
-    return new DriverPropertyInfo[] {
-      info(
-          ConnectionUrl.TIMEOUT,
-          Integer.toString(ConnectionUrl.TIMEOUT_DEFAULT_MILLIS),
-          "How long a call waits for the group, in milliseconds."),
-      info(ConnectionUrl.READ_ONLY, "false", "Whether connections begin as read-only."),
-      info(ConnectionUrl.SCHEMA, null, "The schema in which names are sought at first."),
-      info(
-          ConnectionUrl.TRANSACTIONAL_DDL,
-          null,
-          "Whether DDL is part of its transaction, as it is by default on PostgreSQL.")
-    };
+    DriverPropertyInfo timeout =
+        new DriverPropertyInfo(
+            ConnectionUrl.TIMEOUT, Integer.toString(ConnectionUrl.TIMEOUT_DEFAULT_MILLIS));
+    timeout.description = "How long a call waits for the group, in milliseconds.";
+    return new DriverPropertyInfo[] {timeout};
   }
 
-  private static DriverPropertyInfo info(String name, String value, String description) {
-    DriverPropertyInfo info = new DriverPropertyInfo(name, value);
-    info.description = description;
-    return info;
+  /** Whether this driver has made a connection. */
+  public static boolean isReplicated(Connection connection) throws SQLException {
+    return FrontSockets.URL.equals(connection.getMetaData().getURL());
   }
 
   @Override
@@ -123,7 +117,7 @@ public final class LockstepDriver implements Driver {
   }
 
   @Override
-  public Logger getParentLogger() throws java.sql.SQLFeatureNotSupportedException {
-    throw Refusal.of("Driver.getParentLogger");
+  public Logger getParentLogger() throws SQLFeatureNotSupportedException {
+    throw new SQLFeatureNotSupportedException("The driver logs through SLF4J.", "0A000");
   }
 }

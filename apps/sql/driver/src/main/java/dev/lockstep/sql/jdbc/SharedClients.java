@@ -1,6 +1,7 @@
 package dev.lockstep.sql.jdbc;
 
 import dev.lockstep.sql.client.SqlClient;
+import dev.lockstep.sql.wire.LocalFront;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -21,7 +22,7 @@ final class SharedClients {
 
   /** The use of a client. */
   interface Lease {
-    SqlClient client();
+    LocalFront front();
 
     /** Ends the use; once is enough. */
     void release();
@@ -31,11 +32,13 @@ final class SharedClients {
 
   private static final class Shared {
     final SqlClient client;
+    final LocalFront front;
     int users;
     ScheduledFuture<?> closing;
 
     Shared(SqlClient client) {
       this.client = client;
+      front = new LocalFront(client);
     }
   }
 
@@ -81,8 +84,8 @@ final class SharedClients {
       private boolean released;
 
       @Override
-      public SqlClient client() {
-        return leased.client;
+      public LocalFront front() {
+        return leased.front;
       }
 
       @Override

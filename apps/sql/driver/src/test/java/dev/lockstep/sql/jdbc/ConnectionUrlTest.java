@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.Driver;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -39,8 +37,9 @@ class ConnectionUrlTest {
   void propertiesAreReadFromTheUrlAndBesideIt() throws Exception {
     ConnectionUrl url = parse("?timeoutMillis=500&readOnly=true&schema=a%26b");
     assertThat(url.timeoutMillis()).isEqualTo(500);
-    assertThat(url.readOnly()).isTrue();
-    assertThat(url.schemaOrNull()).isEqualTo("a&b");
+    assertThat(url.properties())
+        .containsEntry("readOnly", "true")
+        .containsEntry("currentSchema", "\"a&b\"");
     Properties more = new Properties();
     more.setProperty("user", "anybody");
     more.setProperty("timeoutMillis", "700");
@@ -68,7 +67,8 @@ class ConnectionUrlTest {
     refused("jdbc:lockstep:" + folder + "?schema", "not of the form name=value");
     refused("jdbc:lockstep:" + folder + "?timeoutMillis=0", "must be a positive number");
 
-    refused("jdbc:lockstep:" + folder + "?readOnly=maybe", "must be true or false");
+    refused(
+        "jdbc:lockstep:" + folder + "?transactionalDdl=false", "always part of its transaction");
   }
 
   @Test
@@ -77,34 +77,11 @@ class ConnectionUrlTest {
     assertThat(driver).isInstanceOf(LockstepDriver.class);
     assertThat(driver.acceptsURL("jdbc:h2:mem:x")).isFalse();
     assertThat(driver.connect("jdbc:h2:mem:x", null)).isNull();
-    LockstepDriver.name("named", new PlainClient("named"));
-    try (Connection connection =
-        DriverManager.getConnection("jdbc:lockstep:@named?readOnly=true")) {
-      assertThat(connection.isReadOnly()).isTrue();
-    }
-    assertThatThrownBy(() -> LockstepDriver.name("named", new PlainClient("other")))
-        .isInstanceOf(IllegalStateException.class);
-    LockstepDriver.forget("named");
+
     assertThatThrownBy(() -> DriverManager.getConnection("jdbc:lockstep:@named"))
         .hasMessage("This program has no client with the name 'named'.");
     assertThat(driver.getPropertyInfo("jdbc:lockstep:x", null))
         .extracting(property -> property.name)
-        .containsExactly("timeoutMillis", "readOnly", "schema", "transactionalDdl");
-  }
-
-  @Test
-  void metadataSaysWhetherDdlCommits() throws SQLException {
-    try (PlainClient client = new PlainClient("ddl")) {
-      for (boolean transactional : new boolean[] {false, true}) {
-        String text = "jdbc:lockstep:@ddl?transactionalDdl=" + transactional;
-        ConnectionUrl url = ConnectionUrl.parse(text, new Properties());
-        try (Connection connection = new LockstepConnection(client, url, () -> {})) {
-          DatabaseMetaData data = connection.getMetaData();
-          assertThat(data.dataDefinitionCausesTransactionCommit()).isEqualTo(!transactional);
-          assertThat(data.supportsDataDefinitionAndDataManipulationTransactions())
-              .isEqualTo(transactional);
-        }
-      }
-    }
+        .containsExactly("timeoutMillis");
   }
 }

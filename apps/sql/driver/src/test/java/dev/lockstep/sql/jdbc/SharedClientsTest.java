@@ -3,6 +3,7 @@ package dev.lockstep.sql.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.sql.client.SqlClient;
+import dev.lockstep.sql.wire.LocalFront;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,15 +13,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class SharedClientsTest {
-  private final List<PlainClient> opened = new ArrayList<>();
+  private final List<Path> opened = new ArrayList<>();
   private final CountDownLatch closed = new CountDownLatch(1);
 
   private SharedClients clients(long lingerMillis) {
     return new SharedClients(
         folder -> {
-          PlainClient client = new PlainClient("shared" + opened.size());
-          opened.add(client);
-          return new ForwardingClient(client, closed::countDown);
+          opened.add(folder);
+          return client(false);
         },
         lingerMillis);
   }
@@ -31,7 +31,7 @@ class SharedClientsTest {
     SharedClients.Lease one = clients.lease(Path.of("/a"));
     SharedClients.Lease two = clients.lease(Path.of("/b/../a"));
     SharedClients.Lease other = clients.lease(Path.of("/b"));
-    assertThat(one.client()).isSameAs(two.client()).isNotSameAs(other.client());
+    assertThat(one.front()).isSameAs(two.front()).isNotSameAs(other.front());
   }
 
   @Test
@@ -39,7 +39,7 @@ class SharedClientsTest {
     SharedClients clients = clients(60_000);
     SharedClients.Lease one = clients.lease(Path.of("/a"));
     one.release();
-    assertThat(clients.lease(Path.of("/a")).client()).isSameAs(one.client());
+    assertThat(clients.lease(Path.of("/a")).front()).isSameAs(one.front());
     assertThat(opened).hasSize(1);
   }
 
@@ -50,25 +50,29 @@ class SharedClientsTest {
     SharedClients.Lease two = clients.lease(Path.of("/a"));
     one.release();
     one.release();
-    assertThat(opened.get(0).closed).as("two is still there").isFalse();
+    assertThat(closed.getCount()).as("two is still there").isOne();
     two.release();
     assertThat(closed.await(10, TimeUnit.SECONDS)).isTrue();
-    assertThat(clients.lease(Path.of("/a")).client()).isNotSameAs(one.client());
+    assertThat(clients.lease(Path.of("/a")).front()).isNotSameAs(one.front());
   }
 
   @Test
   void anOutdatedClientGetsNoNewConnection() throws Exception {
-    SharedClients clients =
-        new SharedClients(
-            folder ->
-                (SqlClient)
-                    Proxy.newProxyInstance(
-                        getClass().getClassLoader(),
-                        new Class<?>[] {SqlClient.class},
-                        (self, method, given) ->
-                            method.getName().equals("isOutdated") ? true : null),
-            60_000);
-    SqlClient before = clients.lease(Path.of("/a")).client();
-    assertThat(clients.lease(Path.of("/a")).client()).isNotSameAs(before);
+    SharedClients clients = new SharedClients(folder -> client(true), 60_000);
+    LocalFront before = clients.lease(Path.of("/a")).front();
+    assertThat(clients.lease(Path.of("/a")).front()).isNotSameAs(before);
+  }
+
+  private SqlClient client(boolean isOutdated) {
+    return (SqlClient)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {SqlClient.class},
+            (self, method, given) -> {
+              if (method.getName().equals("close")) {
+                closed.countDown();
+              }
+              return method.getName().equals("isOutdated") ? isOutdated : null;
+            });
   }
 }

@@ -1,6 +1,6 @@
 package dev.lockstep.sql.reader;
 
-import dev.lockstep.sql.jdbc.PostgresText;
+import dev.lockstep.sql.message.PostgresText;
 import dev.lockstep.sql.reader.release6.server.engine.BoundedTexts;
 import java.sql.SQLException;
 import java.time.Duration;

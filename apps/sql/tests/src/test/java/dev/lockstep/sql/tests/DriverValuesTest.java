@@ -1,14 +1,9 @@
 package dev.lockstep.sql.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.OutputStream;
-import java.io.Writer;
 import java.math.BigDecimal;
 import java.sql.Array;
-import java.sql.Blob;
-import java.sql.Clob;
 import java.sql.Connection;
 import java.sql.Date;
 import java.sql.DriverManager;
@@ -208,14 +203,6 @@ class DriverValuesTest {
             "zoned = cast(? as timestamp(3) with time zone) and zoned >= ?")) {
       same("select count(*) from times where " + condition, twice, row -> row.getInt(1));
     }
-    // PostgreSQL's own driver cannot run this one.
-    assertThat(
-            run(
-                lockstep,
-                "select count(*) from times where ? is null or zoned = ?",
-                twice,
-                row -> row.getInt(1)))
-        .containsExactly("1");
   }
 
   @Test
@@ -299,36 +286,6 @@ class DriverValuesTest {
     }
   }
 
-  @Test
-  void largeObjectsCanBeFilledAndSent() throws Exception {
-    Blob blob = lockstep.createBlob();
-    try (OutputStream out = blob.setBinaryStream(1)) {
-      out.write(new byte[] {1, -2, 3});
-      out.write(-1);
-    }
-    blob.setBytes(3, new byte[] {9});
-    Clob clob = lockstep.createClob();
-    try (Writer out = clob.setCharacterStream(1)) {
-      out.write("grüße!!");
-    }
-    clob.truncate(5);
-    assertThat(clob.position("ß", 1)).isEqualTo(4);
-    assertThat(
-            run(
-                lockstep,
-                "select cast(? as bytea), cast(? as varchar(9))",
-                statement -> {
-                  statement.setBlob(1, blob);
-                  statement.setClob(2, clob);
-                },
-                row -> row.getBlob(1).getBytes(1, 10),
-                row -> row.getNClob(2).getSubString(1, 10)))
-        .containsExactly("[1, -2, 9, -1]", "grüße");
-    assertThatThrownBy(() -> clob.setString(7, "x")).isInstanceOf(SQLException.class);
-    clob.free();
-    assertThatThrownBy(clob::length).isInstanceOf(SQLException.class);
-  }
-
   private void sameWithArray(String expression, String type, Object... elements) throws Exception {
     same(
         "select " + expression,
@@ -352,12 +309,6 @@ class DriverValuesTest {
     same("select ?", s -> s.setObject(1, new int[][] {{1}, {2}}), row -> row.getArray(1));
     same("select ?", s -> s.setObject(1, new byte[][] {{1}, {2}}), row -> row.getArray(1));
     sameValue("cast('{1}' as smallint[])", row -> row.getArray(1));
-    assertThatThrownBy(() ->
-            run(
-                lockstep,
-                "select ?",
-                s -> s.setArray(1, lockstep.createArrayOf("int[]), (1", new Object[0]))))
-        .hasMessageContaining("is not the name of a type");
   }
 
   @Test

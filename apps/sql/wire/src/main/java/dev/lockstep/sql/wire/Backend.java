@@ -1,6 +1,7 @@
 package dev.lockstep.sql.wire;
 
 import dev.lockstep.sql.client.SqlSession;
+import dev.lockstep.sql.message.SqlStatement;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.sql.SQLException;
@@ -40,6 +41,7 @@ final class Backend implements AutoCloseable {
   private final Statements statements;
   private final PreparedStatements prepared;
   private final Kept<Portal> portals;
+  private final Batch batch;
   private volatile boolean isExecuting;
 
   Backend(Database database, Link link, Settings settings, int processId) throws SQLException {
@@ -55,6 +57,7 @@ final class Backend implements AutoCloseable {
     catalog = new Catalog(database, catalogSession, settings, transactions);
     statements =
         new Statements(database, link, settings, transactions, catalog, prepared, processId);
+    batch = new Batch(link, transactions);
     link.filterNotices(settings::shows);
   }
 
@@ -112,6 +115,28 @@ final class Backend implements AutoCloseable {
   }
 
   private void handle(FrontendMessage message) throws IOException, SQLException {
+    if (!Batch.mayOvertake(message)) {
+      runBatch();
+    }
+    try {
+      dispatch(message);
+    } catch (SQLException e) {
+      // A failure of an earlier statement comes first.
+      runBatch();
+      throw e;
+    }
+  }
+
+  private void runBatch() throws IOException, SQLException {
+    isExecuting = !batch.isEmpty();
+    try {
+      batch.run();
+    } finally {
+      isExecuting = false;
+    }
+  }
+
+  private void dispatch(FrontendMessage message) throws IOException, SQLException {
     switch (message.type()) {
       case 'Q' -> query(message);
       case 'P' -> parse(message);
@@ -273,6 +298,25 @@ final class Backend implements AutoCloseable {
     int most = message.int32();
     message.end();
     Sql sql = portal.statement.sql;
+    boolean isBatched =
+        name.isEmpty()
+            && portal.result == null
+            && Batch.takes(sql)
+            && (!batch.isEmpty() || Batch.mayOvertake(link.peek()));
+    long size = isBatched ? portal.bytes - portal.statement.bytes + sql.text().length() : 0;
+    if (!isBatched || !batch.hasRoom(size)) {
+      runBatch();
+    }
+    if (isBatched) {
+      SqlStatement statement = statements.forBatch(sql, portal.arguments);
+      transactions.beginImplicit();
+      if (describes) {
+        describe(portal.statement, null, portal.formats);
+      }
+      portal.result = Result.of(Verbs.tag(sql) + " 0");
+      batch.add(statement, Verbs.tag(sql), size);
+      return;
+    }
     // COPY sends its own messages, which must follow the description.
     boolean hasNoColumns = sql.size() == 0 || sql.has(0, "COPY");
     if (describes && hasNoColumns) {

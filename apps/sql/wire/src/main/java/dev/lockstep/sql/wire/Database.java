@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What all connections share.
@@ -32,9 +33,12 @@ record Database(
     Map<String, String> zones,
     int transactionBytes,
     int timeoutMillis) {
-  static Database of(WireServer.Login login, WireServer.Options options) throws SQLException {
-    SqlClient client = login.client();
-    WireServer.Isolation given = options.isolation();
+  static Database of(
+      SqlClient client,
+      int transactionBytes,
+      WireServer.@Nullable Isolation given,
+      int timeoutMillis)
+      throws SQLException {
 
     Map<String, Object> properties = client.databaseProperties();
 
@@ -84,9 +88,13 @@ record Database(
           new OwnOids(),
           catalogues,
           new ConcurrentHashMap<>(Map.of("UTC", "UTC")),
-          login.transactionBytes(),
-          (int) options.timeout().toMillis());
+          transactionBytes,
+          timeoutMillis);
     }
+  }
+
+  Database withTimeout(int millis) {
+    return new Database(client, facts, types, oids, catalogues, zones, transactionBytes, millis);
   }
 
   /** The longest message: bytes take twice their size as text. A small heap lowers it. */

@@ -37,6 +37,7 @@ final class Link {
   /** Those of the message that is being handled, and of the one ahead. */
   private final ArrayDeque<Capacity.Claim> claims = new ArrayDeque<>();
 
+  private @Nullable ByteArrayOutputStream held;
   private @Nullable Memory memory;
   private int mostBytes = STARTUP_BYTES_MAX;
   private Predicate<String> shown = severity -> true;
@@ -152,6 +153,24 @@ final class Link {
     out.flush();
   }
 
+  /** Holds back the messages from now on. Returns those that it has held until now. */
+  ByteArrayOutputStream hold() {
+    ByteArrayOutputStream before = resume();
+    held = new ByteArrayOutputStream();
+    return before;
+  }
+
+  /** Ends {@link #hold}, and returns the messages without sending them. */
+  ByteArrayOutputStream resume() {
+    ByteArrayOutputStream before = Objects.requireNonNullElseGet(held, ByteArrayOutputStream::new);
+    held = null;
+    return before;
+  }
+
+  void send(ByteArrayOutputStream messages) throws IOException {
+    messages.writeTo(out);
+  }
+
   Outgoing begin(char type) {
     return new Outgoing(type);
   }
@@ -207,9 +226,10 @@ final class Link {
     }
 
     void send() throws IOException {
-      out.write(type);
-      out.writeInt(body.size() + Integer.BYTES);
-      body.writeTo(out);
+      DataOutputStream to = held == null ? out : new DataOutputStream(held);
+      to.write(type);
+      to.writeInt(body.size() + Integer.BYTES);
+      body.writeTo(to);
     }
   }
 }

@@ -3,7 +3,7 @@ package dev.lockstep.sql.wire;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.lockstep.capacity.Capacity;
-import dev.lockstep.sql.jdbc.PostgresText;
+import dev.lockstep.sql.message.PostgresText;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.LocalTime;

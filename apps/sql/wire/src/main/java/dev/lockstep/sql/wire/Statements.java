@@ -152,7 +152,14 @@ final class Statements {
     return Result.of("SET CONSTRAINTS");
   }
 
-  private Result inGroup(Sql given, List<Argument> arguments) throws SQLException {
+  /** A statement that {@link Batch#takes}, as the group gets it. */
+  SqlStatement forBatch(Sql sql, List<Argument> arguments) throws SQLException {
+    transactions.requireUsable(sql);
+    requireSupported(sql);
+    return bind(sql, arguments, false);
+  }
+
+  private static void requireSupported(Sql given) throws SQLException {
     for (String view : SESSION_VIEWS) {
       if (given.contains(view)) {
         throw Errors.unsupported(
@@ -163,6 +170,10 @@ final class Statements {
     if (given.contains("WHERE CURRENT OF")) {
       throw Errors.unsupported("WHERE CURRENT OF is not supported; name the row by its key");
     }
+  }
+
+  private Result inGroup(Sql given, List<Argument> arguments) throws SQLException {
+    requireSupported(given);
     Sql sql = Verbs.defines(given) ? given : settingCommands.withTimeoutsSet(given, arguments);
     SqlResult result =
         CatalogQueries.isOne(sql, database.catalogues())

@@ -331,9 +331,15 @@ final class Transactions implements AutoCloseable {
   }
 
   SqlResult execute(SqlStatement statement) throws SQLException {
+    return execute(List.of(statement)).get(0);
+  }
+
+  List<SqlResult> execute(List<SqlStatement> statements) throws SQLException {
     ready().setTimeoutMillis(settings.timeoutMillis(timeoutMillis));
     try {
-      return session.execute(statement);
+      return statements.size() == 1
+          ? List.of(session.execute(statements.get(0)))
+          : session.executeBatch(statements);
     } finally {
       session.setTimeoutMillis(timeoutMillis);
     }

@@ -2,24 +2,19 @@ package dev.lockstep.sql.wire;
 
 import dev.lockstep.capacity.Capacity;
 import dev.lockstep.sql.client.SqlClient;
-import java.io.Closeable;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.BufferUnderflowException;
-import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +34,6 @@ public final class WireServer implements AutoCloseable {
 
   private static final int STRANGERS_MAX = 128;
   private static final int LOGIN_MILLIS = 30_000;
-  private static final int CANCEL = 80_877_102;
-  private static final int TLS = 80_877_103;
-  private static final int GSSAPI = 80_877_104;
 
   /**
    * What a server needs besides its clients.
@@ -87,7 +79,12 @@ public final class WireServer implements AutoCloseable {
     /** Read at the first use, so that a client which the group refuses keeps no other out. */
     synchronized Database database() throws SQLException {
       if (database == null) {
-        database = Database.of(login, options);
+        database =
+            Database.of(
+                login.client,
+                login.transactionBytes,
+                options.isolation,
+                (int) options.timeout.toMillis());
       }
       return database;
     }
@@ -95,18 +92,10 @@ public final class WireServer implements AutoCloseable {
 
   private final List<Account> accounts;
   private final ServerSocket listener;
-  private final SecureRandom random = new SecureRandom();
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
   private final Capacity strangers = new Capacity("strangers", STRANGERS_MAX);
-  private final Capacity requests;
-  private final Capacity kept;
-  private final Capacity answers;
-
-  /** By their process id and secret key together. */
-  private final Map<Long, Backend> backends = new ConcurrentHashMap<>();
-
-  private final AtomicInteger processIds = new AtomicInteger();
+  private final Connections connections;
 
   /** The level of transactions that name none. */
   public enum Isolation {
@@ -120,9 +109,7 @@ public final class WireServer implements AutoCloseable {
    * @throws SQLException if the group does not answer the first, or does not run PostgreSQL
    */
   public WireServer(List<Login> logins, Options options) throws IOException, SQLException {
-    requests = new Capacity("requests", options.memoryBytes);
-    kept = new Capacity("kept", options.memoryBytes);
-    answers = new Capacity("answers", options.memoryBytes);
+    connections = new Connections(options.memoryBytes);
     accounts = logins.stream().map(login -> new Account(login, options)).toList();
     accounts.get(0).database();
     try {
@@ -133,27 +120,22 @@ public final class WireServer implements AutoCloseable {
       throw new IOException(
           "cannot listen on 127.0.0.1:" + options.port() + ": " + e.getMessage(), e);
     }
-    start("lockstep-wire", this::accept);
+    Connections.start("lockstep-wire", this::accept);
   }
 
   public int port() {
     return listener.getLocalPort();
   }
 
-  private static void start(String name, Runnable task) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    thread.start();
-  }
-
   private void accept() {
     while (!listener.isClosed()) {
       try {
         Socket socket = listener.accept();
-        Capacity.Claim stranger = strangers.claim(socket.getInetAddress(), () -> close(socket));
+        Capacity.Claim stranger =
+            strangers.claim(socket.getInetAddress(), () -> Connections.close(socket));
         stranger.displace(1);
         sockets.add(socket);
-        start("lockstep-wire-session", () -> serve(socket, stranger));
+        Connections.start("lockstep-wire-session", () -> serve(socket, stranger));
       } catch (IOException e) {
         LOG.debug("no connection was accepted: {}", e.toString());
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
@@ -162,51 +144,17 @@ public final class WireServer implements AutoCloseable {
   }
 
   private void serve(Socket socket, Capacity.Claim stranger) {
-    try (socket;
-        stranger) {
-      socket.setTcpNoDelay(true);
-      socket.setSoTimeout(LOGIN_MILLIS);
-      Link link = new Link(socket);
-      try {
-        converse(socket, link, stranger);
-      } catch (SQLException e) {
-        link.report('E', Errors.fields("FATAL", e));
-      } catch (BufferUnderflowException e) {
-        link.report(
-            'E', Errors.fields("FATAL", Errors.malformed("a message is shorter than its fields")));
-      } catch (RuntimeException e) {
-        LOG.warn("a connection failed: {}", e.toString());
-        LOG.debug("its stack trace", e);
-        link.report(
-            'E',
-            Errors.fields(
-                "FATAL", Errors.of("XX000", "internal error; the front's log has the reason")));
-      }
-      link.flush();
-    } catch (IOException e) {
-      LOG.debug("a connection ended: {}", e.toString());
+    try (stranger) {
+      connections.serve(
+          socket, LOGIN_MILLIS, (link, parameters) -> enter(socket, link, parameters, stranger));
     } finally {
       sockets.remove(socket);
     }
   }
 
-  private void converse(Socket socket, Link link, Capacity.Claim stranger)
+  private void enter(
+      Socket socket, Link link, Map<String, String> parameters, Capacity.Claim stranger)
       throws IOException, SQLException {
-    FrontendMessage startup = link.startup();
-    int code = startup.int32();
-    for (int declined = 0; declined < 2 && (code == TLS || code == GSSAPI); declined++) {
-      link.decline();
-      startup = link.startup();
-      code = startup.int32();
-    }
-    if (code == CANCEL) {
-      Backend backend = backends.get(startup.body().getLong());
-      if (backend != null) {
-        backend.cancel();
-      }
-      return;
-    }
-    Map<String, String> parameters = negotiate(link, code, startup);
     Account account =
         accounts.stream()
             .filter(each -> each.user.equals(parameters.get("user")))
@@ -218,61 +166,19 @@ public final class WireServer implements AutoCloseable {
     if (!account.room.tryAcquire()) {
       throw Errors.of("53300", "sorry, too many clients already; the limit is " + SESSIONS_MAX);
     }
-    stranger.close();
-    link.allow(
-        database.messageBytes(),
-        new Memory(requests, kept, answers, account.user, () -> close(socket)));
-    int processId = processIds.incrementAndGet();
-    long key = (long) processId << Integer.SIZE | Integer.toUnsignedLong(random.nextInt());
-    try (Backend backend =
-        new Backend(database, link, new Settings(database, parameters), processId)) {
-      backends.put(key, backend);
-      link.begin('R').int32(0).send();
-      link.begin('K').int32(processId).int32((int) key).send();
-      backend.run();
-    } finally {
-      backends.remove(key);
-      link.releaseAll();
-      account.room.release();
-    }
-  }
-
-  /**
-   * Returns the startup parameters. A client that asks for more than protocol 3.0 is told what it
-   * gets.
-   */
-  private static Map<String, String> negotiate(Link link, int version, FrontendMessage startup)
-      throws IOException, SQLException {
-    if (version >>> 16 != 3) {
-      throw Errors.unsupported("unsupported frontend protocol; the server supports 3.0");
-    }
-    Map<String, String> parameters = new LinkedHashMap<>();
-    for (String name = startup.string(); !name.isEmpty(); name = startup.string()) {
-      parameters.put(name, startup.string());
-    }
-    List<String> extensions =
-        parameters.keySet().stream().filter(name -> name.startsWith("_pq_.")).toList();
-    if ((version & 0xffff) != 0 || !extensions.isEmpty()) {
-      Link.Outgoing answer = link.begin('v').int32(3 << 16).int32(extensions.size());
-      extensions.forEach(answer::string);
-      extensions.forEach(parameters::remove);
-      answer.send();
-    }
-    return parameters;
-  }
-
-  private static void close(Closeable socket) {
     try {
-      socket.close();
-    } catch (IOException e) {
-      LOG.debug("a socket did not close: {}", e.toString());
+      stranger.close();
+      link.allow(database.messageBytes(), connections.memory(account.user, socket));
+      connections.run(database, link, parameters);
+    } finally {
+      account.room.release();
     }
   }
 
   /** Closes all connections, which rolls back their transactions. */
   @Override
   public void close() {
-    close(listener);
-    sockets.forEach(WireServer::close);
+    Connections.close(listener);
+    sockets.forEach(Connections::close);
   }
 }

@@ -20,15 +20,15 @@ final class InsertBatch {
   private static final int ROWS_MAX = 2_000;
 
   private final Connection connection;
-  private final ScriptTarget target;
+
   private final ScriptReport report;
   private final List<Insert> pending = new ArrayList<>();
   private long pendingSize;
   private long sizeMax = 512 << 10;
 
-  InsertBatch(Connection connection, ScriptTarget target, ScriptReport report) {
+  InsertBatch(Connection connection, ScriptReport report) {
     this.connection = connection;
-    this.target = target;
+
     this.report = report;
   }
 
@@ -66,8 +66,8 @@ final class InsertBatch {
     }
     boolean autoCommit = connection.getAutoCommit();
     try {
-      // The engines' own drivers may commit a part of a batch.
-      report.addRows(autoCommit && !target.replicated() ? commit(inserts) : execute(inserts));
+      // The driver may commit a part of a batch.
+      report.addRows(autoCommit ? commit(inserts) : execute(inserts));
     } catch (SQLException e) {
       if (inserts.size() == 1 || !autoCommit || ScriptReport.isFatal(e)) {
         report.error(inserts.get(0).line(), inserts.get(inserts.size() - 1).line(), e);

@@ -1,7 +1,6 @@
 package dev.lockstep.cli.sql.script;
 
 import dev.lockstep.cli.sql.script.StatementSplitter.Statement;
-import dev.lockstep.sql.client.SqlSession;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -65,7 +64,7 @@ public final class ScriptRunner {
     this.output = output;
     this.report = report;
     target = ScriptTarget.of(connection);
-    batch = new InsertBatch(connection, target, report);
+    batch = new InsertBatch(connection, report);
     numbered = new NumberedColumns(connection);
     typed = input == null;
     StatementSplitter splitter =
@@ -287,10 +286,7 @@ public final class ScriptRunner {
     }
   }
 
-  /**
-   * The driver lets a transaction go on if its first statement failed, and does not see errors in
-   * the rows of a COPY. A script must not commit the rest.
-   */
+  /** The database does not see errors in the rows of a COPY. A script must not commit the rest. */
   private boolean isTransactionFailed() throws SQLException {
     return !typed && !connection.getAutoCommit() && report.errors() > errorsBeforeTransaction;
   }
@@ -301,10 +297,7 @@ public final class ScriptRunner {
         errorsBeforeTransaction = report.errors();
         transactionLine = line;
       }
-      if (target.replicated()) {
-        SqlSession session = connection.unwrap(SqlSession.class);
-        session.useTransactionalDdl();
-      }
+
       connection.setAutoCommit(false);
       report.setInTransaction(true);
       return "A transaction has begun.";

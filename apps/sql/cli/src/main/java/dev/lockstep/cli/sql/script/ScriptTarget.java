@@ -1,6 +1,6 @@
 package dev.lockstep.cli.sql.script;
 
-import dev.lockstep.sql.client.SqlSession;
+import dev.lockstep.sql.jdbc.LockstepDriver;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.jspecify.annotations.NullMarked;
@@ -9,6 +9,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record ScriptTarget(boolean replicated) {
   static ScriptTarget of(Connection connection) throws SQLException {
-    return new ScriptTarget(connection.isWrapperFor(SqlSession.class));
+    return new ScriptTarget(LockstepDriver.isReplicated(connection));
   }
 }

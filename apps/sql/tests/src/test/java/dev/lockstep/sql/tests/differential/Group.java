@@ -76,7 +76,8 @@ final class Group implements Subject {
 
   @Override
   public Optional<Connection> connect() throws SQLException {
-    return Optional.of(DriverManager.getConnection("jdbc:lockstep:@" + name));
+    return Optional.of(
+        DriverManager.getConnection("jdbc:lockstep:@" + name + "?prepareThreshold=0"));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.lockstep.sql.tests.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.sql.jdbc.LockstepDriver;
 import java.nio.file.Path;
@@ -85,6 +86,25 @@ class JdbcDefaultsTest {
           .isEqualTo("t");
     } finally {
       TimeZone.setDefault(original);
+    }
+  }
+
+  @Test
+  void aBatchTellsEachCountAndNamesTheEntryThatFailed() throws Exception {
+    try (Connection connection = DriverManager.getConnection(URL);
+        Statement statement = connection.createStatement()) {
+      statement.execute("CREATE TABLE part (id int PRIMARY KEY)");
+      statement.addBatch("INSERT INTO part VALUES (1), (2)");
+      statement.addBatch("DELETE FROM part WHERE id = 9");
+      statement.addBatch("UPDATE part SET id = 3 WHERE id = 2");
+      assertThat(statement.executeBatch()).containsExactly(2, 0, 1);
+
+      for (int id : new int[] {4, 3, 5}) {
+        statement.addBatch("INSERT INTO part VALUES (" + id + ")");
+      }
+      assertThatThrownBy(statement::executeBatch)
+          .hasMessageContainingAll("Batch entry 1 ", "(id)=(3)");
+      assertThat(Front.value(connection, "SELECT sum(id) FROM part")).isEqualTo("4");
     }
   }
 }

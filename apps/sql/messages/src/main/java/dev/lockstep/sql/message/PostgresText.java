@@ -1,14 +1,17 @@
-package dev.lockstep.sql.jdbc;
+package dev.lockstep.sql.message;
 
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
-import java.sql.SQLException;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.OffsetTime;
 import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.temporal.ChronoField;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.StringJoiner;
@@ -16,19 +19,21 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Values as PostgreSQL prints and parses them, for this driver and the PostgreSQL front. */
+/** Values as PostgreSQL prints and parses them. */
 @NullMarked
 public final class PostgresText {
   private static final Pattern NEEDS_QUOTES = Pattern.compile("(?i)\\A(null)?\\z|[{},\"\\\\\\s]");
 
+  private static final DateTimeFormatter TIME =
+      new DateTimeFormatterBuilder()
+          .appendPattern("HH:mm:ss")
+          .appendFraction(ChronoField.NANO_OF_SECOND, 0, 9, true)
+          .toFormatter(Locale.ROOT);
+
   private PostgresText() {}
 
-  static String of(Object value) throws SQLException {
-    return of(value, ZoneId.systemDefault());
-  }
-
   /** The text of a value for a session in this time zone. */
-  public static String of(Object value, ZoneId zone) throws SQLException {
+  public static String of(Object value, ZoneId zone) {
     if (value instanceof Boolean truth) {
       return truth ? "t" : "f";
     } else if (value instanceof byte[] bytes) {
@@ -37,21 +42,24 @@ public final class PostgresText {
       return array(elements, zone);
     } else if (value instanceof Float || value instanceof Double) {
       return floating((Number) value);
-    } else if (Temporals.infinity(value) != 0) {
-      return Temporals.infinity(value) > 0 ? "infinity" : "-infinity";
+    } else if (infinity(value) != 0) {
+      return infinity(value) > 0 ? "infinity" : "-infinity";
     } else if (value instanceof LocalDate date) {
       return date(date, "");
     } else if (value instanceof LocalDateTime time) {
-      return date(time.toLocalDate(), " " + Conversions.text(time.toLocalTime()));
+      return date(time.toLocalDate(), " " + TIME.format(time));
     } else if (value instanceof OffsetDateTime point) {
       OffsetDateTime time = point.atZoneSameInstant(zone).toOffsetDateTime();
-      OffsetTime clock = time.toOffsetTime();
-      return date(time.toLocalDate(), " " + Conversions.text(clock));
+      return date(time.toLocalDate(), " " + clock(time.toOffsetTime()));
+    } else if (value instanceof LocalTime time) {
+      return TIME.format(time);
+    } else if (value instanceof OffsetTime time) {
+      return clock(time);
     }
-    return Conversions.text(value);
+    return value instanceof BigDecimal decimal ? decimal.toPlainString() : value.toString();
   }
 
-  private static String array(@Nullable Object[] elements, ZoneId zone) throws SQLException {
+  private static String array(@Nullable Object[] elements, ZoneId zone) {
     StringJoiner text = new StringJoiner(",", "{", "}");
     for (Object element : elements) {
       String each = element == null ? "NULL" : of(element, zone);
@@ -96,5 +104,19 @@ public final class PostgresText {
     }
     return shortest.movePointLeft(exponent).stripTrailingZeros().toPlainString()
         + String.format(Locale.ROOT, "e%+03d", exponent);
+  }
+
+  private static String clock(OffsetTime time) {
+    return TIME.format(time)
+        + time.getOffset().getId().replace("Z", "+00").replaceFirst("^(...):00$", "$1");
+  }
+
+  /** 1 for 'infinity', -1 for '-infinity', and 0 for any other value. */
+  private static int infinity(Object value) {
+    Object date =
+        value instanceof OffsetDateTime point
+            ? point.toLocalDate()
+            : value instanceof LocalDateTime local ? local.toLocalDate() : value;
+    return LocalDate.MAX.equals(date) ? 1 : LocalDate.MIN.equals(date) ? -1 : 0;
   }
 }
