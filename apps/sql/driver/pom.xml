@@ -27,6 +27,13 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
+      <exclusions>
+        <!-- Only annotations, which nothing reads at run time. -->
+        <exclusion>
+          <groupId>org.checkerframework</groupId>
+          <artifactId>checker-qual</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- Only for the self-contained jar, which logs through java.util.logging. -->
     <dependency>
@@ -152,6 +159,13 @@
                   </excludes>
                 </filter>
                 <filter>
+                  <artifact>org.postgresql:postgresql</artifact>
+                  <excludes>
+                    <exclude>META-INF/LICENSE</exclude>
+                    <exclude>META-INF/licenses/**</exclude>
+                  </excludes>
+                </filter>
+                <filter>
                   <artifact>com.fasterxml.jackson.*:*</artifact>
                   <excludes>
                     <exclude>META-INF/LICENSE</exclude>
@@ -199,6 +213,10 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/licenses/netty.txt</resource>
                   <file>${lockstep.licenses}/netty.txt</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/licenses/postgresql.txt</resource>
+                  <file>${lockstep.licenses}/postgresql.txt</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/licenses/slf4j.txt</resource>

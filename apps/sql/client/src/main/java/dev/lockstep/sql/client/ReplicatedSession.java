@@ -8,16 +8,13 @@ import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlFailure;
-import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlResult;
-import dev.lockstep.sql.message.SqlRows;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +41,7 @@ final class ReplicatedSession implements SqlSession {
   private Isolation isolation = Isolation.SNAPSHOT;
   private final SessionState state;
   private final Notifications.Inbox inbox = new Notifications.Inbox();
-  private boolean transactionalDdl;
+
   private final SingleSteps single = new SingleSteps();
   private volatile SessionTransaction writing;
   private volatile ReadTransaction reading;
@@ -132,18 +129,8 @@ final class ReplicatedSession implements SqlSession {
   }
 
   @Override
-  public void useTransactionalDdl() throws SQLException {
-    transactionalDdl = true;
-  }
-
-  @Override
   public boolean isExclusive() {
     return writing != null && writing.leased() != null;
-  }
-
-  @Override
-  public void setReadCommitted(boolean on) {
-    isolation = on ? Isolation.READ_COMMITTED : Isolation.SNAPSHOT;
   }
 
   @Override
@@ -376,11 +363,11 @@ final class ReplicatedSession implements SqlSession {
   private StepResult ordered(SqlStep step, long deadline) throws SQLException {
     try {
       StepResult result = single.perform(client.route(), schemaText(), step, deadline);
-      if (!transactionalDdl || !SessionTransaction.isTooLarge(result.failureOrNull())) {
+      if (!SessionTransaction.isTooLarge(result.failureOrNull())) {
         return result;
       }
     } catch (SQLException e) {
-      if (!transactionalDdl || e.getErrorCode() != SqlFailure.TOO_LARGE) {
+      if (e.getErrorCode() != SqlFailure.TOO_LARGE) {
         throw e;
       }
     }
@@ -401,10 +388,9 @@ final class ReplicatedSession implements SqlSession {
     client.require(SqlCommand.DEFINE);
     client.recordLocale(deadline);
     SqlStep step = new SqlStep.Execute(MaxRows.without(statement), List.of());
-    if (transactionalDdl && !autoCommit) {
+    if (!autoCommit) {
       return done(writing().exclusively(schemaText(), step, deadline));
     }
-    end(true);
     client.committee().drain(0, deadline);
     try {
       return done(ordered(step, deadline));
@@ -452,12 +438,6 @@ final class ReplicatedSession implements SqlSession {
     throw SqlErrors.exception("08P01", "the replicas answered something else");
   }
 
-  @Override
-  public SqlRows metadata(String method, Object... arguments) throws SQLException {
-    List<SqlParameter> values = Arrays.stream(arguments).map(SqlParameter::of).toList();
-    return done(question(new SqlStep.Metadata(method, values))).rowsOrNull();
-  }
-
   /**
    * Asked of what is committed, beside a transaction that may be open, unless that has the lease.
    */
@@ -488,7 +468,6 @@ final class ReplicatedSession implements SqlSession {
     }
   }
 
-  /** Locks stay where the application has not ended the transaction, as with a definition. */
   private void end(boolean commits) throws SQLException {
     checkOpen();
     endReading();

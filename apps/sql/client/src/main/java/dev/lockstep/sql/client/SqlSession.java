@@ -4,7 +4,6 @@ import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.Notification;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlResult;
-import dev.lockstep.sql.message.SqlRows;
 import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
 import java.util.List;
@@ -64,31 +63,14 @@ public interface SqlSession extends AutoCloseable {
   /** What {@link #setSchema} was told last, or the engine's default. */
   String schema() throws SQLException;
 
-  /**
-   * Makes definitions a part of their transactions from the next one on, and lets those exceed the
-   * size of a command. Such a transaction keeps all others waiting.
-   */
-  default void useTransactionalDdl() throws SQLException {
-    throw SqlErrors.exception("0A000", "this session commits each definition at once");
-  }
-
-  /** Whether the open transaction is of that kind, so that other sessions wait for it. */
+  /** Whether the open transaction has the whole database, so that other sessions wait for it. */
   default boolean isExclusive() {
     return false;
   }
 
-  /**
-   * Like {@link #setIsolation} with {@link Isolation#READ_COMMITTED}, or else {@link
-   * Isolation#SNAPSHOT}.
-   */
-  default void setReadCommitted(boolean on) {}
-
   /** The level of the next transactions; {@link Isolation#SNAPSHOT} at first. */
   default void setIsolation(Isolation level) throws SQLException {
-    if (level == Isolation.SERIALIZABLE) {
-      throw SqlErrors.exception("0A000", "this session is not serializable");
-    }
-    setReadCommitted(level == Isolation.READ_COMMITTED);
+    throw SqlErrors.exception("0A000", "this session has only one level");
   }
 
   /**
@@ -167,16 +149,6 @@ public interface SqlSession extends AutoCloseable {
 
   /** Whether the group answers within this time. */
   boolean isValid(int timeoutMillis);
-
-  /**
-   * Calls one of the methods of the engine's {@link java.sql.DatabaseMetaData} that return rows,
-   * such as {@code getTables}, as a query that only reads.
-   *
-   * @param method its name
-   * @param arguments of {@link String}, {@link Integer}, {@link Boolean}, {@code String[]} as
-   *     {@code Object[]}, or null; in the order of the method
-   */
-  SqlRows metadata(String method, Object... arguments) throws SQLException;
 
   /** The client that it belongs to. */
   SqlClient client();

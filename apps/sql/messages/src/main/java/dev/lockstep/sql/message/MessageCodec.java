@@ -17,7 +17,6 @@ final class MessageCodec {
   private static final int BATCH = 8;
   private static final int USE_SCHEMA = 9;
   private static final int DESCRIBE = 10;
-  private static final int METADATA = 11;
 
   private MessageCodec() {}
 
@@ -99,9 +98,7 @@ final class MessageCodec {
       out.u8(USE_SCHEMA).text(use.schema());
     } else if (step instanceof SqlStep.Describe describe) {
       out.u8(DESCRIBE).text(describe.sql());
-    } else if (step instanceof SqlStep.Metadata metadata) {
-      out.u8(METADATA).text(metadata.method());
-      writeList(out, metadata.arguments(), MessageCodec::writeParameter);
+
     } else {
       writeSavepoint(out, (SqlStep.Savepoint) step);
     }
@@ -167,10 +164,7 @@ final class MessageCodec {
     if (kind == DESCRIBE) {
       return new SqlStep.Describe(in.string(SQL_BYTES_MAX));
     }
-    if (kind == METADATA) {
-      String method = name(in);
-      return new SqlStep.Metadata(method, readList(in, 5, MessageCodec::readParameter));
-    }
+
     return readSavepoint(in, kind);
   }
 

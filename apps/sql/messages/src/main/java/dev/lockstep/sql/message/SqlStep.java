@@ -108,17 +108,4 @@ public sealed interface SqlStep {
       Objects.requireNonNull(sql, "sql");
     }
   }
-
-  /**
-   * A question about the database; not part of a transaction.
-   *
-   * @param method of {@link java.sql.DatabaseMetaData}
-   * @param arguments values, with numbers as Integer and arrays as {@code Object[]}
-   */
-  record Metadata(String method, List<SqlParameter> arguments) implements SqlStep {
-    public Metadata {
-      Objects.requireNonNull(method, "method");
-      arguments = List.copyOf(arguments);
-    }
-  }
 }

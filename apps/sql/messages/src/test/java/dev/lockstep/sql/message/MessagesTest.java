@@ -126,8 +126,6 @@ class MessagesTest {
     List<SessionMessage> messages =
         List.of(
             new SessionMessage.Operation(1, 2, 3, true, STEP),
-            new SessionMessage.Operation(
-                1, 2, 3, false, new SqlStep.Metadata("getTables", STATEMENT.parameters())),
             new SessionMessage.Operation(1, 2, 3, false, new SqlStep.Describe("SELECT 1")),
             new SessionMessage.Confirm(4, 5, 6),
             new SessionMessage.Cancel(7),

@@ -55,7 +55,7 @@ final class OriginalNames {
   }
 
   /** Rows that may hold the texts of defaults, views and functions. */
-  static SqlRows ofCatalog(SqlRows rows, EngineControl control) {
+  private static SqlRows ofCatalog(SqlRows rows, EngineControl control) {
     List<Object[]> restored = new ArrayList<>();
     for (Object[] row : rows.rows()) {
       restored.add(

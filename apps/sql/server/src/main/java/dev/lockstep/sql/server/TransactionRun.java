@@ -4,7 +4,6 @@ import dev.lockstep.sql.message.DrawnId;
 import dev.lockstep.sql.message.Ordering;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlResult;
-import dev.lockstep.sql.message.SqlRows;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.determinism.Plan;
@@ -260,15 +259,8 @@ final class TransactionRun {
     if (!readOnly) {
       return new StepResult.Failed("0A000", "questions are asked outside of transactions");
     }
-    if (step instanceof SqlStep.Describe describe) {
-      return new StepResult.Described(
-          Descriptions.of(database, transaction, schema, describe.sql()));
-    }
-    SqlStep.Metadata metadata = (SqlStep.Metadata) step;
-    SqlRows rows = transaction.metadata(metadata.method(), metadata.arguments());
-    return new StepResult.Done(
-        SqlResult.ofRows(OriginalNames.ofCatalog(rows, database.engine().control())),
-        Ordering.NONE);
+    return new StepResult.Described(
+        Descriptions.of(database, transaction, schema, ((SqlStep.Describe) step).sql()));
   }
 
   private static StepResult counted(long rows) {

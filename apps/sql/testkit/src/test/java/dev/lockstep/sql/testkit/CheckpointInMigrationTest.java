@@ -30,7 +30,6 @@ class CheckpointInMigrationTest {
         SqlSession session = cluster.newClient(SqlClientSettings.defaults()).openSession()) {
       run(session, "CREATE TABLE t (id int PRIMARY KEY)");
       run(session, "INSERT INTO t VALUES (0)");
-      session.useTransactionalDdl();
 
       for (int round = 1; round <= 2 * PERIOD; round++) {
         session.setAutoCommit(true);

@@ -70,7 +70,7 @@ class LyingMigrationTest {
             return told;
           });
     }
-    session.useTransactionalDdl();
+
     session.setAutoCommit(false);
     run(session, "ALTER TABLE " + table + " ADD n int");
     assertThat(liar).as("the liar, before the statement under test").hasValue(-1);

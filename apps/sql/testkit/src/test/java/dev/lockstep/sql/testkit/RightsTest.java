@@ -18,6 +18,7 @@ import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.message.ExportRequest;
+import dev.lockstep.sql.message.Isolation;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,7 +89,7 @@ class RightsTest {
       SqlSession reader = cluster.enrol("reader").openSession();
       run(reader, ExportRequest.SEQUENCES);
       reader.setAutoCommit(false);
-      reader.setReadCommitted(true);
+      reader.setIsolation(Isolation.READ_COMMITTED);
       reader.setSavepoint("a");
       assertThat(value(reader, CONTENT)).isEqualTo(value(admin, CONTENT));
       reader.commit();

@@ -363,7 +363,7 @@ class SessionTest {
   @Test
   void theDatabaseDescribesItselfAndItsStatements() throws SQLException {
     assertThat(client.databaseProperties()).containsEntry("getDatabaseProductName", "PostgreSQL");
-    assertThat(one.metadata("getColumns", null, "public", "t", "%").rows()).hasSize(2);
+
     assertThat(one.describe("SELECT v FROM t WHERE id = ?").parameters()).hasSize(1);
     assertThat(one.describe("SELECT v FROM t WHERE id = ?").columnsOrNull()).hasSize(1);
     assertThat(one.isValid(1000)).isTrue();

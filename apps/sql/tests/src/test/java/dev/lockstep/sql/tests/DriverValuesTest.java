@@ -1,7 +1,9 @@
 package dev.lockstep.sql.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
 import java.math.BigDecimal;
 import java.sql.Array;
 import java.sql.Connection;
@@ -10,6 +12,7 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.sql.Time;
 import java.sql.Timestamp;
@@ -24,6 +27,7 @@ import java.util.List;
 import java.util.SimpleTimeZone;
 import java.util.TimeZone;
 import java.util.UUID;
+import javax.sql.rowset.serial.SerialBlob;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -309,6 +313,27 @@ class DriverValuesTest {
     same("select ?", s -> s.setObject(1, new int[][] {{1}, {2}}), row -> row.getArray(1));
     same("select ?", s -> s.setObject(1, new byte[][] {{1}, {2}}), row -> row.getArray(1));
     sameValue("cast('{1}' as smallint[])", row -> row.getArray(1));
+    assertThatThrownBy(() -> lockstep.createArrayOf("int[]), (1", new Object[0]))
+        .isInstanceOf(SQLException.class)
+        .hasMessageContaining("int[]), (1");
+  }
+
+  @Test
+  void largeObjectsAreRefusedAndBytesTakeTheirPlace() throws Exception {
+    byte[] bytes = {1, -2, 3};
+    assertThatThrownBy(lockstep::createBlob).isInstanceOf(SQLFeatureNotSupportedException.class);
+    lockstep.setAutoCommit(false);
+    try {
+      assertThatThrownBy(() -> run(lockstep, "select ?", s -> s.setBlob(1, new SerialBlob(bytes))))
+          .hasMessageContaining("large objects are not supported");
+    } finally {
+      lockstep.rollback();
+      lockstep.setAutoCommit(true);
+    }
+    same(
+        "select ?",
+        s -> s.setBinaryStream(1, new ByteArrayInputStream(bytes)),
+        row -> row.getBytes(1));
   }
 
   @Test

@@ -53,9 +53,8 @@ final class Transactions implements AutoCloseable {
 
   private long savepoints;
 
-  Transactions(SqlSession session, Settings settings, Link link, int timeoutMillis, int processId)
-      throws SQLException {
-    session.useTransactionalDdl();
+  Transactions(SqlSession session, Settings settings, Link link, int timeoutMillis, int processId) {
+
     this.session = session;
     this.settings = settings;
 
@@ -377,7 +376,7 @@ final class Transactions implements AutoCloseable {
     listening.close();
     SqlSession old = session;
     session = old.client().openSession();
-    session.useTransactionalDdl();
+
     schema = null;
     old.close();
   }

@@ -3,7 +3,6 @@ package dev.lockstep.sql.server.engine;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlResult;
-import dev.lockstep.sql.message.SqlRows;
 import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
 import java.util.List;
@@ -54,9 +53,6 @@ public interface EngineTransaction {
 
   /** What a statement takes and gives. */
   SqlDescription describe(String sql) throws SQLException;
-
-  /** Calls a method of {@link java.sql.DatabaseMetaData} that returns rows. */
-  SqlRows metadata(String method, List<SqlParameter> arguments) throws SQLException;
 
   /** Seeks names without a schema there from now on; no rollback to a savepoint undoes it. */
   void useSchema(String schema) throws SQLException;

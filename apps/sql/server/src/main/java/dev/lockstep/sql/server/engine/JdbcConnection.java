@@ -7,10 +7,7 @@ import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlRows;
 import dev.lockstep.sql.message.SqlStatement;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.ParameterMetaData;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -320,42 +317,6 @@ final class JdbcConnection {
           statement.getMetaData() == null ? null : JdbcRows.columns(statement.getMetaData()),
           parameters);
     }
-  }
-
-  SqlRows metadata(String method, List<SqlParameter> arguments) throws SQLException {
-    for (Method each : DatabaseMetaData.class.getMethods()) {
-      if (each.getName().equals(method)
-          && each.getReturnType() == ResultSet.class
-          && each.getParameterCount() == arguments.size()) {
-        try (ResultSet results =
-            (ResultSet) each.invoke(jdbc.getMetaData(), arguments(each, arguments))) {
-          return read(results, JdbcRows.columns(results.getMetaData()), false);
-        } catch (InvocationTargetException e) {
-          throw e.getCause() instanceof SQLException cause
-              ? cause
-              : new SQLException("the database cannot answer " + method, "0A000");
-        } catch (IllegalAccessException | RuntimeException e) {
-          throw new SQLException(method + " was given arguments of other types", "22023", e);
-        }
-      }
-    }
-    throw new SQLException(
-        "a database has no method " + method + " with " + arguments.size() + " arguments", "0A000");
-  }
-
-  private static Object[] arguments(Method method, List<SqlParameter> given) {
-    Object[] arguments = new Object[given.size()];
-    for (int i = 0; i < arguments.length; i++) {
-      Object value = given.get(i).valueOrNull();
-      Class<?> type = method.getParameterTypes()[i];
-      if (value instanceof Object[] array && type == String[].class) {
-        value = Arrays.copyOf(array, array.length, String[].class);
-      } else if (value instanceof Object[] array && type == int[].class) {
-        value = Arrays.stream(array).mapToInt(each -> (Integer) each).toArray();
-      }
-      arguments[i] = value;
-    }
-    return arguments;
   }
 
   /** Ends the statement that runs, if one does. Any thread. */

@@ -4,7 +4,6 @@ import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlResult;
-import dev.lockstep.sql.message.SqlRows;
 import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
 import java.util.List;
@@ -46,11 +45,6 @@ abstract class JdbcTransaction implements EngineTransaction {
   @Override
   public SqlDescription describe(String sql) throws SQLException {
     return connection.describe(sql);
-  }
-
-  @Override
-  public SqlRows metadata(String method, List<SqlParameter> arguments) throws SQLException {
-    return connection.metadata(method, arguments);
   }
 
   /** Begins in a schema. */
