@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -29,6 +30,10 @@ class CommandReferenceTest {
   /** An option that so many commands describe alike is described only once. */
   private static final int COMMON_FROM = 4;
 
+  /** The first part of the page explains this argument, which most commands have. */
+  private static final String USUAL_FOLDER =
+      "| `DIR` | The folder of the cluster, or of one of its clients. |\n";
+
   @Test
   void thePageHasEveryCommandAndOption() throws IOException {
     String page = ManualPage.read("reference/cli.md").text();
@@ -38,8 +43,11 @@ class CommandReferenceTest {
     generated.append("\n## Commands\n\n| command | purpose |\n| --- | --- |\n");
     for (CommandSpec command : subcommands(main.getCommandSpec())) {
       generated.append(
-          "| [`%1$s`](#lockstep-%1$s) | %2$s |\n"
-              .formatted(command.name(), prose(command.usageMessage().description()[0])));
+          "| [`%s`](#%s) | %s |\n"
+              .formatted(
+                  command.name(),
+                  anchor(synopsis(command)),
+                  prose(command.usageMessage().description()[0])));
     }
     Map<String, String> common = commonOptions(main.getCommandSpec());
     generated.append(
@@ -115,7 +123,7 @@ class CommandReferenceTest {
 
   private static void describe(
       CommandSpec command, String level, Map<String, String> common, StringBuilder page) {
-    page.append("\n%s %s\n\n`%s`\n\n".formatted(level, command.qualifiedName(), synopsis(command)));
+    page.append("\n%s `%s`\n\n".formatted(level, synopsis(command)));
     page.append(prose(command.usageMessage().description())).append('\n');
     List<String> rows = new ArrayList<>();
     List<String> named = new ArrayList<>();
@@ -123,7 +131,7 @@ class CommandReferenceTest {
       if (argument instanceof OptionSpec option
           && row(option).equals(common.get(option.longestName()))) {
         named.add("`" + option.longestName() + "`");
-      } else {
+      } else if (!row(argument).equals(USUAL_FOLDER)) {
         rows.add(row(argument));
       }
     }
@@ -153,6 +161,10 @@ class CommandReferenceTest {
                 (each.arity().min() == 0 ? " [%s%s]" : " %s%s")
                     .formatted(each.paramLabel(), each.isMultiValue() ? "..." : ""))
             .collect(Collectors.joining());
+  }
+
+  private static String anchor(String heading) {
+    return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-');
   }
 
   private static String label(ArgSpec argument) {
