@@ -104,6 +104,14 @@ class NewCommandTest {
         .doesNotContain("{{");
   }
 
+  /** Otherwise Java prints four warnings at each start of the client. */
+  @Test
+  void theClientsJarMayLoadNativeLibraries() {
+    assertThat(project("a").resolve("pom.xml"))
+        .content()
+        .contains("<Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>");
+  }
+
   @ParameterizedTest
   @CsvSource({"My.Bank_2, mybank2", "2pc, service2pc", "class, serviceclass"})
   void anyNameGivesAValidPackage(String name, String last) {
