@@ -110,8 +110,13 @@ class OperatingGuideTest extends ShellBlocks {
             .results()
             .map(r -> r.group(1))
             .toList();
-    assertThat(run(tools, tutorial).lines().filter(line -> line.matches("\\d+")))
+    String output = run(tools, tutorial);
+    assertThat(output.lines().filter(line -> line.matches("\\d+")))
         .isNotEmpty()
         .containsExactlyElementsOf(promised);
+    assertThat(output.substring(output.indexOf("+ lockstep replica-keygen acme")))
+        .as("the part with four organisations")
+        .containsSubsequence(
+            "Approvals: 2 of 3", "lacks the right write", "at most 3", "4 of 4 replicas healthy");
   }
 }

@@ -69,6 +69,7 @@ abstract class ShellBlocks {
         .toString()
         .replaceAll(
             "(?m)^! (.*?)( +#.*)?$", "if $1; then echo 'this should have failed'; exit 1; fi")
+        .replaceAll("(?<=--listen |localhost:)7005", String.valueOf(basePort + 5))
         .replace("$((7000 + ", "$((" + basePort + " + ")
         .replaceAll("--base-port 70(\\d)0", "--base-port \\$((" + basePort + " + $10))");
   }
