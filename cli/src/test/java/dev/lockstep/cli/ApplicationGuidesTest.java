@@ -2,11 +2,14 @@ package dev.lockstep.cli;
 
 import dev.lockstep.cli.fixtures.ManualPage;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the shell blocks of the pages on applications, several owners and large state. */
@@ -31,5 +34,12 @@ class ApplicationGuidesTest extends ShellBlocks {
               all.add(Named.of(page + ": " + text.lines().findFirst().orElseThrow(), text)));
     }
     return all.stream();
+  }
+
+  /** All founders are replaced, a manager's key is stolen, and all data is lost. */
+  @Test
+  void aNotaryOutlivesItsFounders() throws Exception {
+    String script = Files.readString(Path.of("src/test/resources/ten-years-of-a-notary.sh"));
+    run("", "```sh\n" + script + "```");
   }
 }
