@@ -14,10 +14,12 @@ public interface Settlement {
   /** The role that reads all trades and positions. */
   String AUDITOR = "auditor";
 
-  /** What the two parties agree on besides the price. Only they and the auditors read it. */
+  /** The terms of a trade besides the price. Only its parties and the auditors read them. */
   record Terms(String reference, long fee) {}
 
-  /** For whom a member trades. Only that member reads it, until it erases the customer. */
+  /**
+   * The customer for whom a member trades. Only that member reads it, until it erases the customer.
+   */
   record Customer(String name, String address) {}
 
   /** The seller's side of a trade. The price is for the whole quantity. */

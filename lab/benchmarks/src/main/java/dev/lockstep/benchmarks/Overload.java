@@ -55,7 +55,7 @@ public final class Overload {
 
   /** The steps of one target. */
   public record Curve(String name, List<Step> steps) {
-    /** What remains at the highest load, as a part of the best, in either kind of loop. */
+    /** The throughput at the highest load, as a share of the best, in either kind of loop. */
     public double remaining() {
       double capacity = steps.get(0).offered / steps.get(0).multiple;
       return steps.get(steps.size() - 1).useful

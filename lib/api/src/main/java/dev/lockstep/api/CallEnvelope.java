@@ -93,7 +93,7 @@ public final class CallEnvelope {
     return purpose;
   }
 
-  /** Empty if the client calls for itself. */
+  /** The end user's name; empty if the client calls for itself. */
   public String user() {
     return user;
   }

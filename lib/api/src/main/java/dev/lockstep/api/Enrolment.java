@@ -13,14 +13,14 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record Enrolment(String organisation, String name, List<String> roles, String user) {
-  /** Of a timer, and of any caller in a group without organisations. */
+  /** The enrolment of a timer, and of any caller in a group without organisations. */
   public static final Enrolment NONE = of("", "");
 
   public Enrolment {
     roles = roles.stream().distinct().sorted().toList();
   }
 
-  /** Of a client that calls for itself. */
+  /** The enrolment of a client that calls for itself. */
   public static Enrolment of(String organisation, String name, String... roles) {
     return new Enrolment(organisation, name, List.of(roles), "");
   }

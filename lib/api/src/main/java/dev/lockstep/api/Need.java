@@ -84,7 +84,7 @@ public final class Need {
     return new Need(name, scope, from, to, alternative == null ? other : alternative.or(other));
   }
 
-  /** What {@link #or} was given, or null. */
+  /** The need that {@link #or} was given, or null. */
   public @Nullable Need alternative() {
     return alternative;
   }

@@ -2,7 +2,10 @@ package dev.lockstep.api;
 
 import org.jspecify.annotations.NullMarked;
 
-/** What the group's access policy says of one caller. Services ask their {@link MessageContext}. */
+/**
+ * The rights that the group's access policy gives one caller. Services ask their {@link
+ * MessageContext}.
+ */
 @NullMarked
 public interface Permissions {
   Enrolment enrolment();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public interface Sealer {
-  /** That of an invoker without keys. It opens nothing, and refuses to seal. */
+  /** The sealer of an invoker without keys. It opens nothing, and refuses to seal. */
   Sealer NONE =
       new Sealer() {
         @Override

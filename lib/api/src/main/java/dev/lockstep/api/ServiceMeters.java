@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public interface ServiceMeters {
-  /** Those of a host that publishes nothing. */
+  /** The meters of a host that publishes nothing. */
   ServiceMeters NONE = new ServiceMeters() {};
 
   /**

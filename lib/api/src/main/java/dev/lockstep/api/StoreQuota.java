@@ -40,7 +40,7 @@ public final class StoreQuota {
   private static final byte UNKNOWN_OPERATION = 3;
   private static final int MAX_APPROVAL_BYTES = 8 << 10;
 
-  /** What an entry takes in memory beside its key and value. */
+  /** The bytes that an entry takes in memory beside its key and value. */
   private static final int ENTRY_BYTES = 128;
 
   private final SortedStore store;

@@ -55,7 +55,7 @@ record Ciphertext(Bytes keyDigest, Bytes subject, List<Wrapped> wrapped, Bytes n
     }
   }
 
-  /** Empty unless it was made with this key and this context. */
+  /** Returns the plaintext; empty unless it was encrypted with this key and this context. */
   Optional<byte[]> open(byte[] key, byte[] context) {
     if (key.length != KEY_BYTES
         || !KeyRing.digestOf(key).equals(keyDigest)

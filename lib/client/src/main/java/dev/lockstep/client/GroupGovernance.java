@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record GroupGovernance(ServiceProxy proxy) {
-  /** It holds from the next batch on. See {@link GovernanceCommand.Revoke}. */
+  /** Revokes a client from the next batch on. See {@link GovernanceCommand.Revoke}. */
   public void revoke(ClientId client, Bytes request) {
     send(new GovernanceCommand.Revoke(client, request));
   }

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** What a client knows of its own rights, and says of a refusal. Any thread. */
+/** A client's view of its own rights, and its messages for refusals. Thread-safe. */
 @NullMarked
 final class OwnAccess {
   /** Without a policy there are no grants. */

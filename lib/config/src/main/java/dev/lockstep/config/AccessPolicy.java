@@ -29,7 +29,7 @@ public final class AccessPolicy {
   private final Map<ClientId, Issuer> issuers = new HashMap<>();
   private final Map<String, List<AccessRule>> bySubject;
 
-  /** For a view with these revoked identities. */
+  /** Creates the policy of a view with these revoked identities. */
   public AccessPolicy(Access access, List<Bytes> revoked) {
     this.access = access;
     this.revoked = Set.copyOf(revoked);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 /** An ordered command that the replica executes for an organisation (RULES 64). */
 @NullMarked
 public sealed interface GovernanceCommand {
-  /** Its kind in one byte, and its fields. */
+  /** Encodes the command as its kind in one byte, and its fields. */
   byte[] encode();
 
   /**

@@ -28,7 +28,7 @@ public record GroupProposal(
     Bytes body,
     List<Signature> signatures,
     boolean isApproved) {
-  /** In place of a view, for a command of the managers. */
+  /** The value that a managers' command has in place of a view's number. */
   public static final int COMMAND = -1;
 
   /** How long a proposal stays open. */
@@ -42,7 +42,7 @@ public record GroupProposal(
 
   static final int KEY_BYTES = 64;
 
-  /** Those of the present managers, and of those whom a change names. */
+  /** The most signatures: of the present managers, and of the managers that a change names. */
   private static final int SIGNATURES = 128;
 
   /**

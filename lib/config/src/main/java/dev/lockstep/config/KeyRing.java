@@ -97,7 +97,7 @@ public record KeyRing(Path folder) {
     return read(folder.resolve(SEALING).resolve(HEX.formatHex(published.array()))).map(Hpke::new);
   }
 
-  /** What stands for a subject in the ring and in its values. */
+  /** The id that stands for a subject in the ring and in its values. */
   public Bytes idOf(String subject) throws IOException {
     if (subject.isEmpty()
         || subject.length() > NAME_LENGTH

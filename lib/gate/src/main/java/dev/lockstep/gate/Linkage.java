@@ -217,7 +217,7 @@ final class Linkage {
     return loaded != null ? loaded.getModifiers() : node == null ? 0 : node.access;
   }
 
-  /** What a class declares, by name and descriptor. */
+  /** The members that a class declares, by name and descriptor. */
   private Map<String, Member> membersOf(String type) {
     return members.computeIfAbsent(type, this::readMembers);
   }

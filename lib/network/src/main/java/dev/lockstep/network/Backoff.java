@@ -4,7 +4,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The pauses between one dialer's attempts. They double up to a bound, and begin anew once a
+ * The pauses between one dialer's attempts. They double up to a bound, and start again once a
  * connection has lasted. Not thread-safe, and not part of the API.
  *
  * <p>An attempt costs a replica that is down nothing, so the bound is short. But a replica that

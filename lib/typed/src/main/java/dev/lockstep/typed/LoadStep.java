@@ -31,7 +31,7 @@ public record LoadStep(String load, String from, String to) {
   private static final Pattern HEAD = Pattern.compile(":step" + WORD.repeat(3) + " ");
   private static final int HEAD_BYTES = 201;
 
-  /** Null for any other command. */
+  /** Decodes a step of a load; null for any other command. */
   static @Nullable LoadStep of(byte[] command) {
     if (command.length == 0 || command[0] != ':') {
       return null;

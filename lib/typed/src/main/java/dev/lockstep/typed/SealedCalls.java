@@ -48,12 +48,14 @@ public final class SealedCalls {
     this.result = result.filter(SealedValueCodec::occursIn).map(JsonTree::of).orElse(null);
   }
 
-  /** For a method. */
+  /** Finds the sealed values of a method. */
   public static SealedCalls of(ServiceDescription.Operation method) {
     return new SealedCalls(method.argument(), method.result());
   }
 
-  /** For the events of a log, which it {@linkplain #open opens} like results. */
+  /**
+   * Finds the sealed values in the events of a log, which it {@linkplain #open opens} like results.
+   */
   public static SealedCalls of(ServiceDescription.Log log) {
     return new SealedCalls(Optional.empty(), Optional.of(log.event()));
   }

@@ -13,7 +13,7 @@ public final class Entrance {
   private final Capacity strangers;
   private final Capacity connections;
 
-  /** For so many admitted connections, and as many strangers. */
+  /** Allows this many admitted connections, and as many unauthenticated ones. */
   public Entrance(long most) {
     strangers = new Capacity("strangers", most);
     connections = new Capacity("connections", most);

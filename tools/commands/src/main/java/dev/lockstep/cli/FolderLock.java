@@ -60,7 +60,7 @@ public final class FolderLock implements Closeable {
 
   private static FileChannel open(Path file, Path folder) throws IOException {
     try {
-      // Whoever can open it can hold the lock.
+      // Any user who can open the file can hold the lock.
       Files.createFile(
           file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
       giveToOwner(file, folder);

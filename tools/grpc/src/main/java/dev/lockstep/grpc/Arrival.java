@@ -71,7 +71,7 @@ public final class Arrival {
     }
   }
 
-  /** That of a call's context. Null in a server without an intake. */
+  /** The arrival in a call's context. Null in a server without an intake. */
   public static @Nullable Arrival of(Context context) {
     return CURRENT.get(context);
   }

@@ -186,7 +186,7 @@ final class FrameMeter extends Http2FrameListenerDecorator {
       return http2 != null && wanted.test(http2.state());
     }
 
-    /** A client that neither reads nor ends its side would keep the stream for ever. */
+    /** A client that neither reads nor ends its side would keep the stream forever. */
     private void resetSoon() {
       if (reset == null && isIn(state -> state != Http2Stream.State.CLOSED)) {
         reset =

@@ -41,7 +41,7 @@ public final class UnixUsers {
   /** A table that changes while it is read may leave a row out. */
   private static final int PASSES = 3;
 
-  /** What precedes an IPv4 address in the table of IPv6. */
+  /** The prefix of an IPv4 address in the table of IPv6. */
   private static final String MAPPED = words(HexFormat.of().parseHex("00000000000000000000ffff"));
 
   private record Question(String ends, CompletableFuture<OptionalInt> answer) {}

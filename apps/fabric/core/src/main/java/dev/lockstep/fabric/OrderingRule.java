@@ -2,7 +2,7 @@ package dev.lockstep.fabric;
 
 import org.jspecify.annotations.NullMarked;
 
-/** What each {@link RulesVersion} changes. A logged command keeps the version that it names. */
+/** The changes of each {@link RulesVersion}. A logged command keeps the version that it names. */
 @NullMarked
 public enum OrderingRule {
   /** Nodes make proposals, and queries are answered when they are ordered. */

@@ -2,7 +2,7 @@ package dev.lockstep.fabric;
 
 import org.jspecify.annotations.NullMarked;
 
-/** What each version of the service changes. Only a restore switches that version. */
+/** The changes of each version of the service. Only a restore switches that version. */
 @NullMarked
 public enum RestoreRule {
   /** A restore pauses the channels. */

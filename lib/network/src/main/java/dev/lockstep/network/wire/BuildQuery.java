@@ -27,7 +27,7 @@ public final class BuildQuery {
     return (LABEL + build.map(Build::toString).orElse("")).getBytes(US_ASCII);
   }
 
-  /** Empty unless the answer names a build. */
+  /** Returns the build that the answer names, if any. */
   public static Optional<Build> decode(byte[] answer) {
     Matcher found = ANSWER.matcher(new String(answer, US_ASCII));
     return found.matches() ? Optional.of(Build.parse(found.group(1))) : Optional.empty();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class WatchQuery {
-  /** After this time it answers anyway. */
+  /** The time after which a replica answers even without a write. */
   public static final Duration LIFETIME = Duration.ofSeconds(5);
 
   private static final byte[] PREFIX = "\0LOCKSTEP-WATCH?".getBytes(US_ASCII);

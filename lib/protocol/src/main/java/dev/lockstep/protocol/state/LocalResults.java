@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalResults {
   private final long mostBytes;
 
-  /** By their requests, the oldest first. */
+  /** The results by their requests' digests, the oldest first. */
   private final Map<Digest, ServiceResult> results = new LinkedHashMap<>();
 
   private long bytes;

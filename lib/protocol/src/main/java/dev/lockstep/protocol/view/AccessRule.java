@@ -28,7 +28,7 @@ public record AccessRule(String subject, List<String> rights, Bytes prefix, List
   /** Every client that can connect. */
   public static final String EVERYBODY = "everybody";
 
-  /** In a prefix, it stands for the name of the caller's organisation. */
+  /** The placeholder in a prefix for the name of the caller's organisation. */
   public static final String ORGANISATION = "{organisation}";
 
   private static final String ROLE = "role ";
@@ -121,7 +121,7 @@ public record AccessRule(String subject, List<String> rights, Bytes prefix, List
         .noneMatch(each -> text(each).contains(ORGANISATION));
   }
 
-  /** What a prefix stands for with a client of this organisation. */
+  /** Expands a prefix for a client of this organisation. */
   public static byte[] expand(Bytes prefix, String organisation) {
     return text(prefix).replace(ORGANISATION, organisation).getBytes(ISO_8859_1);
   }

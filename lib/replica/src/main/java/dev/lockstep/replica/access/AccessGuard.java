@@ -67,7 +67,7 @@ public final class AccessGuard {
     return requireNonNull(states.lastEntry()).getValue();
   }
 
-  /** Before the commands of each batch. */
+  /** Prepares the checks of a batch, before its commands. */
   public void begin(Delivery delivery) {
     batch = delivery;
     beforeBatch = now().revocations();
@@ -167,7 +167,7 @@ public final class AccessGuard {
     certain = requireNonNull(states.firstEntry()).getValue().revocations();
   }
 
-  /** Those of the last state that was delivered and verified. Any thread. */
+  /** The revocations of the last state that was delivered and verified. Any thread. */
   public Revocations revocations() {
     return certain;
   }

@@ -27,7 +27,7 @@ public record GovernanceState(
   /** The first bytes 1 to 3 belong to what follows it. */
   private static final int MARK = 4;
 
-  /** What a host part holds of it, and the bytes that follow. */
+  /** The state that a host part holds, and the bytes that follow. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Read(GovernanceState state, byte[] rest) {}
 

@@ -43,7 +43,10 @@ public final class GrantCache {
     return policy != null && policy.hasOrganisations();
   }
 
-  /** Null without a policy. The function runs unless the client presented the same last time. */
+  /**
+   * Returns the client's grants, or null without a policy. The function runs unless the client
+   * presented the same last time.
+   */
   @Nullable Grants get(
       ClientId client, @Nullable Object presented, Function<AccessPolicy, Grants> decide) {
     if (policy == null) {

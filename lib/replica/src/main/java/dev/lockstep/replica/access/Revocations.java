@@ -25,7 +25,7 @@ public final class Revocations {
     }
   }
 
-  /** By {@link Entry#id}, the oldest first. */
+  /** The entries by {@link Entry#id}, the oldest first. */
   private final Map<ClientId, Entry> entries;
 
   private Revocations(Map<ClientId, Entry> entries) {

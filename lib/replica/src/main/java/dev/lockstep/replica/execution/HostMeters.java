@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /** The meters of a replica's service. Counters and timers begin when they are bound. */
 @NullMarked
 public final class HostMeters implements ServiceMeters {
-  /** Of counters and gauges together, and again of methods with their outcomes. */
+  /** The limit on counters and gauges together, and separately on methods with their outcomes. */
   static final int MOST = 1_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(HostMeters.class);

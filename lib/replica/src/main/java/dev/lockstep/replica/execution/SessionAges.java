@@ -23,7 +23,7 @@ record SessionAges(List<Mark> marks) {
   private static final long STEP_MICROS = 10_000_000;
   private static final int MOST_MARKS = (int) (KeyedCommand.DEADLINE_MICROS / STEP_MICROS) + 1;
 
-  /** What the sessions' clock showed at an instance. */
+  /** The reading of the sessions' clock at an instance. */
   record Mark(long instance, long clock) {}
 
   /** Sessions from before the first key count as opened with it. */
@@ -31,7 +31,7 @@ record SessionAges(List<Mark> marks) {
     return marks.isEmpty() ? new SessionAges(List.of(new Mark(0, clock))) : this;
   }
 
-  /** Before the commands of each batch. */
+  /** Returns the ages for a batch, before its commands. */
   SessionAges at(long instance, long clock) {
     if (marks.isEmpty() || clock - marks.get(marks.size() - 1).clock < STEP_MICROS) {
       return this;

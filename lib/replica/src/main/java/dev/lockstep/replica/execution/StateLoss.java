@@ -41,7 +41,7 @@ final class StateLoss {
     return isLost;
   }
 
-  /** As of the last look. Any thread. */
+  /** Whether the state was lost at the last check. Any thread. */
   boolean isLost() {
     return isLost;
   }

@@ -20,7 +20,7 @@ final class WorkCheckpoints {
   /** The work between two is at least this many times as long as a checkpoint takes. */
   private static final int WORK_PER_CHECKPOINT = 4;
 
-  /** What takes the checkpoints. */
+  /** The component that takes the checkpoints. */
   interface Core {
     boolean isTaking() throws IOException;
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 public final class KeyValueWrites {
   private KeyValueWrites() {}
 
-  /** Empty for any other command, and for a malformed one. */
+  /** Describes a write; empty for any other command, and for a malformed one. */
   public static Optional<String> describe(byte[] command) {
     ByteReader in = new ByteReader(command);
     try {

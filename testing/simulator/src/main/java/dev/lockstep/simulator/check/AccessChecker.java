@@ -63,7 +63,7 @@ final class AccessChecker implements Observer {
   /** The common log, after the first state. */
   private final List<Instance> log = new ArrayList<>(List.of(new Instance(0, List.of())));
 
-  /** By their first instances. */
+  /** The views by their first instances. */
   private final TreeMap<Long, View> views = new TreeMap<>();
 
   private final Map<Digest, Request> requests = new HashMap<>();

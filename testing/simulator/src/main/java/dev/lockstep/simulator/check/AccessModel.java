@@ -60,7 +60,7 @@ final class AccessModel {
   /** With the instance that has made each. */
   private final Map<Revocation, Long> revocations = new HashMap<>();
 
-  /** Those that came with the client's request, likewise. */
+  /** The revocations that came with the client's request, likewise. */
   private final Map<ClientId, Long> ended = new HashMap<>();
 
   AccessModel(CheckContext context) {

@@ -47,7 +47,7 @@ public final class EnrolledClient implements SimClient, ClientActions {
 
   private long calls;
 
-  /** The last request of the call under way. */
+  /** The last request of the call in flight. */
   private @Nullable Request asked;
 
   private boolean isBusy;

@@ -62,7 +62,7 @@ final class LostQuorum implements CarriedValues.Witnesses {
     trustsCorrect = random.nextBoolean();
   }
 
-  /** Empty if nobody survives with a state. */
+  /** Returns the restored group; empty if no replica survives with a state. */
   Optional<RestoredGroup> choose() throws IOException {
     backUpSurvivors();
     if (backups.isEmpty()) {
@@ -157,7 +157,7 @@ final class LostQuorum implements CarriedValues.Witnesses {
     records.removeIf(each -> each instanceof Record.Wrote || each instanceof Record.Locked);
     records.add(new Record.Wrote(instance, HIGH_REGENCY, batch, List.of(invented)));
     records.add(new Record.Locked(instance, HIGH_REGENCY, batch.digest()));
-    // Where the operator trusts the correct survivors, the liar claims the id of one.
+    // Where the operator trusts the correct survivors, the Byzantine survivor claims the id of one.
     DataFolder forged = trustsCorrect ? source.copy() : source.copyFor(liar.get());
     forged.rewrite(records);
     return drill.backUpOrNull(forged);

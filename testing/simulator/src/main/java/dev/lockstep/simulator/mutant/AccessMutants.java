@@ -136,7 +136,7 @@ final class AccessMutants {
     return new CheckpointHead(same.instance(), same.headers(), same.certificates(), parts).encode();
   }
 
-  /** The liar's revocations count as those of the workload's organisation. */
+  /** The Byzantine organisation's revocations count as those of the workload's organisation. */
   private static Delivery.Command asAcme(Delivery.Command command, SimCrypto crypto) {
     CallEnvelope envelope = CallEnvelope.of(command.request().operation().array());
     Endorsement claims = Endorsement.decodeOrNull(command.endorsement());

@@ -39,7 +39,7 @@ final class OrganisationWork {
   /** Each organisation has an owner and two other clients. */
   static final int CLIENTS = 9;
 
-  /** Calls under way at a time. More would overload a distant group with small batches. */
+  /** The most calls in flight. More would overload a distant group with small batches. */
   private static final int AT_ONCE = 3;
 
   /** They show the verdicts of replicas that have come back. */
@@ -56,7 +56,7 @@ final class OrganisationWork {
   private final List<Member> members = new ArrayList<>();
   private int callsAfterHeal;
 
-  /** Its clients take the places from this one on. */
+  /** This load's clients take the places from this one on. */
   OrganisationWork(Cluster cluster, int firstPlace, SplittableRandom random) {
     world = cluster.world();
     this.random = random;
@@ -119,7 +119,7 @@ final class OrganisationWork {
     } else if (member.isOwner() || chance(70)) {
       return member.certificate.encode();
     } else if (chance(30)) {
-      // The liar certifies a key that it has stolen.
+      // The Byzantine organisation certifies a key that it has stolen.
       return signed(ROGUE, id, Consortium.claims(ROGUE, Long.MAX_VALUE, List.of(CLERK)));
     }
     // A revoked or expired client might try either.
@@ -163,7 +163,7 @@ final class OrganisationWork {
     int number = 1 + random.nextInt(GroupProposal.MOST_OPEN);
     if (chance(lies ? 50 : 35)) {
       ClientId victim = victim(member);
-      // The liar has no request of the others' clients, and tries its own.
+      // The Byzantine owner has no request of the others' clients, and tries its own.
       Bytes request = world.crypto().request(lies ? member.client.id() : victim);
       return new GovernanceCommand.Revoke(victim, chance(50) ? request : Bytes.EMPTY).encode();
     } else if (lies && chance(25)) {
@@ -181,7 +181,7 @@ final class OrganisationWork {
     };
   }
 
-  /** The liar also names the workload's clients, and the other owners. */
+  /** The Byzantine owner also names the workload's clients, and the other owners. */
   private ClientId victim(Member revoker) {
     if (revoker.organisation.equals(ROGUE)) {
       return chance(25)
@@ -218,7 +218,7 @@ final class OrganisationWork {
     };
   }
 
-  /** It replaces the last such rule, so that a change fits into a request. */
+  /** The new rule replaces the last such rule, so that a change fits into a request. */
   private Access withClientRule(Access now) {
     ClientId id = any(members).client.id();
     List<AccessRule> others = new ArrayList<>(now.rules());

@@ -35,7 +35,7 @@ final class RestoredRun implements Observer {
 
   static void run(World old, RestoredGroup group) {
     RunConfig config = old.config();
-    // The state has sessions of the workload, the liars and the keyed caller.
+    // The state has sessions of the workload, the Byzantine clients and the keyed caller.
     int places = config.clientAdversaries().size() + 2;
     Cluster cluster = group.start(old, List.of(new RestoredRun(group), new StateChecker()), places);
     try {

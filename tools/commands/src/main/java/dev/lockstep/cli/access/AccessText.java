@@ -58,7 +58,7 @@ public final class AccessText {
     return access.rules().stream().map(rule -> "rule for " + rule).toList();
   }
 
-  /** For {@code --json}. */
+  /** The policy's fields, for {@code --json}. */
   public static Map<String, Object> fields(Access access) {
     return Json.fields(
         "organisations",

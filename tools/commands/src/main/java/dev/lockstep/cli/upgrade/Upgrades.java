@@ -6,7 +6,7 @@ import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import org.jspecify.annotations.NullMarked;
 
-/** What the commands say to a group that still runs under an earlier release's rules. */
+/** The commands' messages for a group that still runs under an earlier release's rules. */
 @NullMarked
 public final class Upgrades {
   private Upgrades() {}

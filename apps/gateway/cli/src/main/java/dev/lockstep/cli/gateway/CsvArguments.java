@@ -29,7 +29,7 @@ final class CsvArguments {
    */
   private record Column(String name, List<String> path, JsonNode schema, int optionalDepth) {}
 
-  /** Null for a column without a name, as spreadsheets add them. */
+  /** The file's columns. An unnamed one, as spreadsheets add them, is null. */
   private final List<@Nullable Column> columns = new ArrayList<>();
 
   private final List<Column> named = new ArrayList<>();

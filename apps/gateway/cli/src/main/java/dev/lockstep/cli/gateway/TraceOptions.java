@@ -20,7 +20,9 @@ final class TraceOptions {
           "Send traces to this OpenTelemetry collector, such as http://127.0.0.1:4318 (default: OTEL_EXPORTER_OTLP_ENDPOINT, or none).")
   private @Nullable String endpoint;
 
-  /** Null without a collector. The other variables of OpenTelemetry apply too. */
+  /**
+   * Returns the SDK, or null without a collector. The other variables of OpenTelemetry apply too.
+   */
   @Nullable OpenTelemetrySdk open() throws IOException {
     String url = endpoint;
     if (url == null || url.isBlank()) {

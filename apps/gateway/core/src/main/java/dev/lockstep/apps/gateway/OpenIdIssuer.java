@@ -156,7 +156,7 @@ public final class OpenIdIssuer implements User.Tokens, AutoCloseable {
     return secure(keys);
   }
 
-  /** Whoever could change the keys on their way could make tokens. */
+  /** An attacker who could change the keys in transit could forge tokens. */
   private static URL secure(String text) throws IOException {
     try {
       URI uri = new URI(text);

@@ -135,7 +135,7 @@ public final class CallReceipt {
     return statement.method;
   }
 
-  /** As JSON; empty if the method takes none. */
+  /** The argument as JSON; empty if the method takes none. */
   public String argument() {
     return statement.argument;
   }
@@ -147,7 +147,7 @@ public final class CallReceipt {
     return statement.result;
   }
 
-  /** Who called; {@link Enrolment#NONE} in a group without organisations. */
+  /** The caller's enrolment; {@link Enrolment#NONE} in a group without organisations. */
   public Enrolment caller() {
     return caller == null ? Enrolment.NONE : Enrolments.decode(caller.enrolment.array());
   }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 /** What a {@link CallReceipt} says. A verifier compares these words, so they must never change. */
 @NullMarked
 final class CallStatement {
-  /** What could end a line, hide text or turn it around. */
+  /** Characters that could end a line, hide text or reverse it. */
   private static final Pattern UNSAFE =
       Pattern.compile(
           "[\\x00-\\x1f\\x7f-\\x9f\\u061c\\u200b-\\u200f\\u2028-\\u202e\\u2060-\\u2069\\ufeff]");

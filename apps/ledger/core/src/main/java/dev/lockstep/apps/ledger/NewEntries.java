@@ -26,7 +26,7 @@ final class NewEntries {
     this.journal = journal;
   }
 
-  /** What an entry counts against the quota, without its command. */
+  /** The bytes that an entry counts against the quota, without its command. */
   static int bytesOf(MessageContext context) {
     return Entry.BYTES + headerBytes(context);
   }

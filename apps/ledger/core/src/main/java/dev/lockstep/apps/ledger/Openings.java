@@ -27,7 +27,7 @@ final class Openings {
   /** The entries of one question, for each of which a replica reads its archive. Divides a tile. */
   static final int RUN = 8;
 
-  /** For so long a refusal holds without a new question. */
+  /** The time for which a refusal is cached. */
   private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long PAUSE_MILLIS = 100;

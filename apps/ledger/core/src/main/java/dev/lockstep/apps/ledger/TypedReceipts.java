@@ -75,7 +75,7 @@ public final class TypedReceipts {
   }
 
   /**
-   * The same receipt, signed by the current members. Whoever holds one can renew it.
+   * The same receipt, signed by the current members. Any holder can renew it.
    *
    * @throws VerificationException if it is not for entries of this ledger
    */

@@ -25,7 +25,7 @@ public final class Growth {
 
   private Growth() {}
 
-  /** Those of all applications, by name. */
+  /** The scenarios of all applications, by name. */
   public static List<Scenario> scenarios() {
     return ServiceLoader.load(Scenario.class).stream()
         .map(ServiceLoader.Provider::get)

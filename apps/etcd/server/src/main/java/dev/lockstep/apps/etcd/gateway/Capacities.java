@@ -26,7 +26,7 @@ final class Capacities {
   private static final int BYTES_PER_STREAM = 8 << 10;
   private static final int BYTES_PER_CALL_OR_CONNECTION = 32 << 10;
 
-  /** The methods whose calls may last for ever. */
+  /** The methods whose calls may last forever. */
   private static final Set<String> LASTING =
       Set.of(
           WatchGrpc.getWatchMethod().getFullMethodName(),

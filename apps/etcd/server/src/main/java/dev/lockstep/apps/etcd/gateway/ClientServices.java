@@ -23,7 +23,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ClientServices {
-  /** What all clients of a gateway share. */
+  /** The objects that all clients of a gateway share. */
   record Common(
       Identity identity,
       ScheduledExecutorService loop,

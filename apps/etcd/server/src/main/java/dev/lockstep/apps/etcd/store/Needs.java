@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** What a command needs, as far as its bytes show that. */
+/** The rights that a command needs, as far as its bytes show them. */
 @NullMarked
 final class Needs {
   static final String COMPACT = EtcdService.COMPACT;
