@@ -1,7 +1,6 @@
 package dev.lockstep.cli.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.sql.server.DatabaseFile;
@@ -60,14 +59,7 @@ class SqlStatusTest {
       for (int id = 0; id < 3; id++) {
         execute(servers.get(id).address(), "update t set n = " + (id + 1));
       }
-      // A committee would refuse the change. With the schema lease, each replica executes it.
-      try (Connection leased =
-          DriverManager.getConnection("jdbc:lockstep:" + shop + "?timeoutMillis=15000")) {
-        leased.setAutoCommit(false);
-        leased.createStatement().execute("create table u (id int)");
-        assertThatThrownBy(() -> leased.createStatement().execute("update t set n = n + 1"))
-            .isInstanceOf(SQLException.class);
-      }
+      assertThat(Commands.run("sql", "verify", shop).out()).contains("NO AGREEMENT");
 
       Commands.Output status = Commands.run("sql", "status", shop);
       for (int i = 0; i < 200 && !status.out().contains("3: its database DIFFERS"); i++) {
@@ -79,7 +71,6 @@ class SqlStatusTest {
       Commands.Output remote = Commands.run("sql", "status", shop + "/client");
       assertThat(remote.out()).contains("on its machine has the details");
       assertThat(remote.code()).isOne();
-      assertThat(Commands.run("sql", "verify", shop).out()).contains("NO AGREEMENT");
     }
   }
 

@@ -254,10 +254,6 @@ final class AdvisoryLocks {
     return true;
   }
 
-  boolean holdsAny() {
-    return !held.isEmpty();
-  }
-
   /** Stands for the locks that the transaction has now. */
   int mark() {
     return ofTransaction.size();

@@ -108,18 +108,19 @@ final class Agreement {
       long since = System.nanoTime();
       Reply lead = leadOrNull(members, floor);
       leadNanos = System.nanoTime() - since;
-      if (lead != null && awaitsOrder(lead.state())) {
+      if (lead != null && lead.state() == State.AGAIN && !header.isPinned()) {
+        // The order tells whether the master's excuse is true.
         long ordered =
             route
                 .client()
                 .committee()
                 .pin(route.group(), 0, SqlCommand.Pin.NOTHING, deadline)
                 .version();
-        if (ordered != known && (lead.state() == State.LEASED || ordered < known)) {
+        if (ordered < known) {
           placement.forgive();
         }
         known = ordered;
-        floor = header.isPinned() ? floor : ordered;
+        floor = ordered;
       }
       if (!placement.isAnswer(master, lead, deadline) || lead == null) {
         continue;
@@ -138,16 +139,6 @@ final class Agreement {
         return agreed;
       }
     }
-  }
-
-  /**
-   * Whether the order can tell if the master's excuse is true. That also waits for the end of a
-   * lease.
-   */
-  private boolean awaitsOrder(State excuse) {
-    return excuse == State.LEASED
-        ? !route.group().isLeased()
-        : excuse == State.AGAIN && !header.isPinned();
   }
 
   private boolean isPossible(Reply reply) {

@@ -67,24 +67,4 @@ final class Answers {
       throw SqlErrors.exception("57014", "interrupted while waiting for the replicas");
     }
   }
-
-  /** One replica's answer to a step; null if it is gone, or silent until then. */
-  SessionMessage.Answer ofOneOrNull(
-      int replica, int attempt, int index, Runnable resend, long until) throws SQLException {
-    for (Event event = nextOrNull(until); event != null; event = nextOrNull(until)) {
-      SessionMessage.Answer answer = event.answerOrNull();
-      if (event.replica() != replica) {
-        continue;
-      }
-      if (!event.connected()) {
-        return null;
-      } else if (answer == null) {
-        // The step was lost if it was sent before; if it was not, the replica has it twice.
-        resend.run();
-      } else if (answer.attempt() == attempt && answer.index() == index) {
-        return answer;
-      }
-    }
-    return null;
-  }
 }

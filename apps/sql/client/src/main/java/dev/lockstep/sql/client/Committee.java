@@ -1,7 +1,6 @@
 package dev.lockstep.sql.client;
 
 import dev.lockstep.sql.message.CommitteeMessage;
-import dev.lockstep.sql.message.CommitteeMessage.Drain;
 import dev.lockstep.sql.message.CommitteeMessage.Inquiry;
 import dev.lockstep.sql.message.CommitteeMessage.Report;
 import dev.lockstep.sql.message.SqlCommand;
@@ -150,28 +149,11 @@ final class Committee {
     }
   }
 
-  /**
-   * Lets the open writers end before a definition or a lease frees their locks. Safety does not
-   * depend on it.
-   *
-   * @param own the transaction that is not waited for, or 0
-   */
-  void drain(long own, long deadline) throws SQLException {
-    if (order().isEmpty()) {
-      reports(deadline);
-    }
-    ask(
-        candidates().stream().limit(1).toList(),
-        number -> new Drain(number, own),
-        1,
-        Math.min(Drain.NANOS_MAX + INQUIRY_NANOS, (deadline - System.nanoTime()) / 2));
-  }
-
   private static long[] sorted(List<Standing> reports, ToLongFunction<Standing> value) {
     return reports.stream().mapToLong(value).sorted().toArray();
   }
 
-  /** Orders a {@link SqlCommand.Pin}, which waits for the end of another transaction's lease. */
+  /** Orders a {@link SqlCommand.Pin}. */
   Standing pin(Group group, long transaction, int attempt, long deadline) throws SQLException {
     SqlReply reply = group.call(new SqlCommand.Pin(transaction, attempt), deadline);
     if (!(reply instanceof SqlReply.Pinned pinned)) {
@@ -240,8 +222,8 @@ final class Committee {
   }
 
   /**
-   * A member has lost a transaction that began at this time. A correct one loses all at once for a
-   * definition, but a faulty one could go on for ever.
+   * A member has lost a transaction that began at this time. A correct one loses all at once, but a
+   * faulty one could go on for ever.
    */
   void noteLoss(int replica, long begunNanos) {
     Losses found =

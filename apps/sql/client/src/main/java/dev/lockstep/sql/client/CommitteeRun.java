@@ -8,9 +8,7 @@ import dev.lockstep.sql.message.CommitteeMessage.Reply;
 import dev.lockstep.sql.message.DrawnRange;
 import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.Notes;
-import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlCommand;
-import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.Standing;
@@ -18,7 +16,6 @@ import dev.lockstep.sql.message.StepResult;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,13 +34,8 @@ final class CommitteeRun {
   /** A statement that has drawn more than was reserved so often will go on doing that. */
   private static final int SUPPLIES_MAX = 4;
 
-  /**
-   * What a call has come to, and the call with the values and answers that it needed.
-   *
-   * @param done the hash of its effect without the version; empty if it has none
-   */
-  @SuppressWarnings("ArrayRecordComponent")
-  record Outcome(Call call, StepResult result, Notes notes, byte[] done) {}
+  /** What a call has come to, and the call with the values and answers that it needed. */
+  record Outcome(Call call, StepResult result, Notes notes) {}
 
   /** Answers the question of a statement. */
   interface Questions {
@@ -80,9 +72,7 @@ final class CommitteeRun {
   static CommitteeRun begin(Route route, Header like, long deadline) throws SQLException {
     long id = route.client().newTransactionId();
     Committee committee = route.client().committee();
-    boolean pins =
-        route.group().isLeased()
-            || (like.isolation() != Isolation.READ_COMMITTED && !like.isAlone());
+    boolean pins = like.isolation() != Isolation.READ_COMMITTED && !like.isAlone();
     Standing standing =
         pins
             ? committee.pin(route.group(), id, SqlCommand.Pin.SNAPSHOT, deadline)
@@ -97,17 +87,12 @@ final class CommitteeRun {
             pins ? standing.version() : Header.NO_SNAPSHOT,
             like.timeMicros() == 0 ? standing.timeMicros() : like.timeMicros(),
             like.seed(),
-            like.origin(),
-            like.leavesSequences()),
+            like.origin()),
         standing.version());
   }
 
   Header header() {
     return header;
-  }
-
-  boolean isLeased() {
-    return route.group().isLeased();
   }
 
   Journal journal() {
@@ -131,16 +116,14 @@ final class CommitteeRun {
                 .reach(version(deadline), takesConflict);
         Reply reply = agreed.reply();
         if (!reply.asks()) {
-          byte[] done = new byte[0];
+
           if (reply.result() instanceof StepResult.Wrote wrote) {
             journal.add(wrote.rows(), reply.notes(), agreed.endorsements());
-            done =
-                ResultHash.digest(
-                    Arrays.copyOfRange(wrote.rows(), Long.BYTES, wrote.rows().length));
+
             isPrepared = call.isLast();
           }
           tables.addAll(reply.notes().tables());
-          return new Outcome(call, reply.result().visible(), reply.notes(), done);
+          return new Outcome(call, reply.result().visible(), reply.notes());
         } else if (!reply.result().needsValues()) {
           call = answered(call, reply.notes().question(), questions, deadline);
         } else if (++supplies > SUPPLIES_MAX) {
@@ -194,9 +177,7 @@ final class CommitteeRun {
       return call.with(
           new SqlStep.Checked(step.step(), step.clockMicros(), step.rowBytesMax(), ranges));
     } catch (SQLTransactionRollbackException e) {
-      if (e.getErrorCode() == SqlFailure.LEASE_LOST) {
-        throw e;
-      }
+
       return call; // a definition has moved the sequence, and the master will name it anew
     }
   }
@@ -219,16 +200,6 @@ final class CommitteeRun {
     }
   }
 
-  /**
-   * Throws unless its effects may be published. Within a lease nobody can have passed its locks.
-   */
-  void prepare(long deadline) throws SQLException {
-    if (!isPrepared && !isLeased()) {
-      conversation.cancel(false);
-      placement.prepare(deadline);
-    }
-  }
-
   /** Its deferred constraints have been checked. It is over afterwards. */
   void commit(long deadline) throws SQLException {
     if (!journal.publishes()) {
@@ -236,31 +207,35 @@ final class CommitteeRun {
       return;
     }
     try {
-      prepare(deadline);
-      publish(route.group(), journal.certificate(0, journal.count()), deadline);
+      if (!isPrepared) {
+        conversation.cancel(false);
+        placement.prepare(deadline);
+      }
+      SqlReply reply =
+          route
+              .group()
+              .publish(
+                  new SqlCommand.Publish(
+                      journal.certificate(0, journal.count()),
+                      List.copyOf(tables),
+                      journal.defines()),
+                  deadline);
+      if (!(reply instanceof SqlReply.Committed)) {
+        throw Group.unexpected(reply);
+      }
       placement.forget();
+      if (journal.defines()) {
+        route.ids().forget();
+      }
     } catch (SQLException e) {
       placement.end(String.valueOf(e.getSQLState()).startsWith("08"));
       throw e;
     }
   }
 
-  void publish(Group group, Certificate certificate, long deadline) throws SQLException {
-    SqlReply reply =
-        group.publish(new SqlCommand.Publish(certificate, List.copyOf(tables)), deadline);
-    if (!(reply instanceof SqlReply.Committed)) {
-      throw Group.unexpected(reply);
-    }
-  }
-
   /** It will not be committed, unless it has been. */
   void end() {
     placement.end(false);
-  }
-
-  /** It is over on the committee, but its effects may still be published. */
-  void leave() {
-    placement.end(true);
   }
 
   /** Ends it from another thread. */

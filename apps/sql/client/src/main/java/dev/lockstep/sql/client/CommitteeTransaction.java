@@ -5,12 +5,15 @@ import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.CommitteeMessage.Header;
 import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.Isolation;
+import dev.lockstep.sql.message.Notes;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SequenceMove;
+import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
+import dev.lockstep.sql.message.StepBytes;
 import dev.lockstep.sql.message.StepResult;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
@@ -20,9 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,10 +46,9 @@ final class CommitteeTransaction {
    * A step that may have to be repeated.
    *
    * @param shown the hash of what the program saw of it
-   * @param done see {@link CommitteeRun.Outcome}
    */
   @SuppressWarnings("ArrayRecordComponent")
-  private record Seen(Call call, byte[] shown, byte[] done, List<SequenceMove> moves) {
+  private record Seen(Call call, byte[] shown, List<SequenceMove> moves) {
     /**
      * Whether another run has left sequences only where this one has, so that it orders nothing.
      */
@@ -72,6 +72,7 @@ final class CommitteeTransaction {
 
   private Header header;
   private volatile @Nullable CommitteeRun run;
+
   private volatile boolean isCancelled;
   private List<String> leftToExecute = List.of();
   private @Nullable SqlFailure failure;
@@ -97,12 +98,12 @@ final class CommitteeTransaction {
             Header.NO_SNAPSHOT,
             0,
             route.client().newTransactionId(),
-            session.origin,
-            true);
+            session.origin);
   }
 
-  boolean isFailed() {
-    return failure != null;
+  /** Whether it has a schema that only its committee knows. */
+  boolean hasChangedSchema() {
+    return failure == null && run != null && run.journal().defines();
   }
 
   /** What the last statement has left for the session to execute; see {@link Notes#statements}. */
@@ -112,10 +113,7 @@ final class CommitteeTransaction {
     return statements;
   }
 
-  /**
-   * Does a step. One that is too large leaves the transaction as it was; any other failure fails
-   * it.
-   */
+  /** Does a step. Its failure fails the transaction, unless it is only a question. */
   StepResult perform(String schema, SqlStep step, long deadline) throws SQLException {
     if (failure != null
         && !(isMendable
@@ -124,14 +122,21 @@ final class CommitteeTransaction {
       throw SqlErrors.exception(
           "25P02", "the transaction has failed and must be rolled back: " + failure.message());
     }
+    if (step instanceof SqlStep.UseSchema use && SessionScope.isOne(use.schema())) {
+      return StepResult.NOTHING_DONE;
+    }
     try {
+      if (StepBytes.of(step).length > Certificate.STEP_BYTES_MAX) {
+        throw SqlErrors.exception(
+            "54000", "the statement has more than 64 MiB of text and values; do it in parts");
+      }
       StepResult result =
           step instanceof SqlStep.Savepoint savepoint
               ? savepoint(savepoint)
               : statement(
                   call(schema, step, header.isAlone(), run == null ? 0 : run.journal().bytes()),
                   deadline);
-      if (!SessionTransaction.isTooLarge(result.failureOrNull())) {
+      if (!(step instanceof SqlStep.Describe)) {
         noteFailure(result.failureOrNull());
       }
       return result;
@@ -187,13 +192,12 @@ final class CommitteeTransaction {
     if (run != null) {
       mark(run, step);
     }
-    seen.add(
-        new Seen(
+    remember(
+        new CommitteeRun.Outcome(
             new Call("", step, 0, false, 0, Map.of(), Drawn.NONE),
-            ResultHash.of(LeasedTransaction.DONE),
-            new byte[0],
-            List.of()));
-    return LeasedTransaction.DONE;
+            StepResult.NOTHING_DONE,
+            Notes.NONE));
+    return StepResult.NOTHING_DONE;
   }
 
   private static void mark(CommitteeRun in, SqlStep.Savepoint step) {
@@ -210,16 +214,10 @@ final class CommitteeTransaction {
     }
   }
 
-  /** At READ COMMITTED, what was read before the first effect depends on no lock. */
+  /** Only a transaction at JDBC's default level is repeated. */
   private void remember(CommitteeRun.Outcome outcome) {
-    if (header.isolation() != Isolation.READ_COMMITTED
-        || (run != null && run.journal().count() > 0)) {
-      seen.add(
-          new Seen(
-              outcome.call(),
-              ResultHash.of(outcome.result()),
-              outcome.done(),
-              outcome.notes().moves()));
+    if (header.isolation() == Isolation.SNAPSHOT) {
+      seen.add(new Seen(outcome.call(), ResultHash.of(outcome.result()), outcome.notes().moves()));
     }
   }
 
@@ -228,7 +226,7 @@ final class CommitteeTransaction {
    */
   private Call call(String schema, SqlStep step, boolean isLast, long used) {
     SqlStep sent =
-        step instanceof SqlStep.UseSchema
+        step instanceof SqlStep.UseSchema || step instanceof SqlStep.Describe
             ? step
             : new SqlStep.Checked(
                 step, 0, (int) Math.max(0, Certificate.BYTES_MAX - used), List.of());
@@ -320,22 +318,18 @@ final class CommitteeTransaction {
         isNew
             && session.locks.holds(asked)
             && in.header().isPinned()
-            && !in.isLeased()
             && (!hasShown || header.isolation() == Isolation.SNAPSHOT);
     return mayBeStale
             && route
                 .group()
-                .isStale(new SqlCommand.CheckLock(asked.key(), 0, in.header().snapshot()), deadline)
+                .isStale(new SqlCommand.CheckLock(asked.key(), in.header().snapshot()), deadline)
         ? null
         : answered.get();
   }
 
   private StepResult shown(CommitteeRun.Outcome outcome, AdvisoryLocks.Statement locks) {
-    if (!SessionTransaction.isTooLarge(outcome.result().failureOrNull())) {
-      hasShown = true;
-      remember(outcome);
-      restarts = header.isolation() == Isolation.READ_COMMITTED ? 0 : restarts;
-    }
+    hasShown = true;
+    remember(outcome);
     locks.apply(outcome.notes().lockCalls());
     session.drawn = session.drawn.then(outcome.notes().drawn());
     leftToExecute = outcome.notes().statements();
@@ -377,27 +371,16 @@ final class CommitteeTransaction {
     return false;
   }
 
-  /**
-   * Whether it runs at READ COMMITTED under an advisory lock, which outlives its other locks.
-   * Flyway writes its history in such a transaction, while its other connection changes the schema.
-   */
-  private boolean isGuarded() {
-    return header.isolation() == Isolation.READ_COMMITTED && session.locks.holdsAny();
-  }
-
   private boolean mayRestart() {
     boolean hasWritten = run != null && run.journal().publishes();
     return !hasShown
         ? ++restarts <= UNSEEN_RESTARTS_MAX
-        : (header.isolation() == Isolation.SNAPSHOT || isGuarded())
+        : header.isolation() == Isolation.SNAPSHOT
             && (restarts += hasWritten ? UNSEEN_RESTARTS_MAX / (RESTARTS_MAX + 1) : 1)
                 <= UNSEEN_RESTARTS_MAX;
   }
 
-  /**
-   * Returns why the steps do not come to what the program saw, if they do not. At READ COMMITTED
-   * they must also write the same rows.
-   */
+  /** Returns why the steps do not come to what the program saw, if they do not. */
   private @Nullable SqlFailure repeatOrNull(long deadline) throws SQLException {
     CommitteeRun open = open(deadline);
     for (Seen each : seen) {
@@ -408,9 +391,7 @@ final class CommitteeTransaction {
       CommitteeRun.Outcome again = open.run(each.call, (call, question) -> null, false, deadline);
       if (again == null
           || !Arrays.equals(ResultHash.of(again.result()), each.shown)
-          || !each.covers(again.notes().moves())
-          || (header.isolation() == Isolation.READ_COMMITTED
-              && !Arrays.equals(again.done(), each.done))) {
+          || !each.covers(again.notes().moves())) {
         SqlFailure found = again == null ? null : again.result().failureOrNull();
         return found != null ? found : new SqlFailure("40001", 0, "");
       }
@@ -454,205 +435,6 @@ final class CommitteeTransaction {
       }
       return false;
     }
-  }
-
-  /** Fails it unless a lease may commit its effects. */
-  void prepareForLease(long deadline) throws SQLException {
-    try {
-      while (header.isolation() == Isolation.READ_COMMITTED && !isPrepared(deadline)) {
-        LOG.debug("a transaction was begun anew before its lease");
-      }
-    } catch (SQLException e) {
-      noteFailure(SqlErrors.failure(e));
-      throw e;
-    }
-  }
-
-  private boolean isPrepared(long deadline) throws SQLException {
-    try {
-      if (run != null && run.journal().count() > 0) {
-        run.prepare(deadline);
-      }
-      return true;
-    } catch (SQLTransactionRollbackException e) {
-      if (header.isAlone() || !restarts(SqlErrors.failure(e), deadline)) {
-        throw e;
-      }
-      return false;
-    }
-  }
-
-  /**
-   * Hands the transaction over to a lease, where its statements are repeated and must give the same
-   * results. At READ COMMITTED the lease commits their effects instead, unless it is taken again.
-   */
-  void moveInto(LeasedTransaction lease) {
-    for (Seen each : seen) {
-      if (each.call.step() instanceof SqlStep.Checked) {
-        lease.remember((leased, until) -> repeatIn(leased, each, until), each.shown);
-      } else {
-        lease.remember("", each.call.step(), each.shown);
-      }
-    }
-    CommitteeRun open = run;
-    if (header.isolation() != Isolation.READ_COMMITTED
-        || open == null
-        || open.journal().count() == 0) {
-      return;
-    }
-    int marked = 0;
-    for (Journal.Piece piece : open.journal().pieces(route.group().commandBytesMax())) {
-      for (;
-          marked < savepoints.size()
-              && open.journal().marks().get(marked).count() <= piece.from().count();
-          marked++) {
-        lease.addShortcut(savepoints.get(marked));
-      }
-      lease.addShortcut((leased, until) -> {
-        open.publish(leased.group(), piece.certificate(), until);
-        return LeasedTransaction.DONE;
-      });
-    }
-    savepoints.subList(marked, savepoints.size()).forEach(lease::addShortcut);
-  }
-
-  /** The number by which the committee knows it; 0 if it does not. */
-  long number() {
-    return header.transaction();
-  }
-
-  /** The time that its statements have had; 0 if there were none. */
-  long timeMicros() {
-    return header.timeMicros();
-  }
-
-  /**
-   * Does a step that needs the session within a lease, and has the lease repeat it with the same
-   * answers.
-   */
-  StepResult performIn(LeasedTransaction lease, String schema, SqlStep step, long deadline)
-      throws SQLException {
-    AtomicReference<Call> answered = new AtomicReference<>(call(schema, step, false, 0));
-    AtomicBoolean isShown = new AtomicBoolean();
-    return lease.perform(
-        (leased, until) -> {
-          if (isShown.get()) {
-            return runIn(
-                    leased,
-                    header.timeMicros(),
-                    Objects.requireNonNull(answered.get()),
-                    false,
-                    in -> (asked, question) -> null,
-                    until)
-                .result();
-          }
-          AdvisoryLocks.Statement locks = session.locks.statement(session.lockMillis, until);
-          try {
-            CommitteeRun.Outcome outcome =
-                runIn(
-                    leased,
-                    lease.timeMicros(),
-                    Objects.requireNonNull(answered.get()),
-                    false,
-                    in -> (asked, question) -> answer(in, asked, question, locks, answered, until),
-                    until);
-            answered.set(outcome.call());
-            isShown.set(true);
-            return shown(outcome, locks);
-          } finally {
-            locks.end();
-          }
-        },
-        deadline);
-  }
-
-  private StepResult repeatIn(Route leased, Seen earlier, long deadline) throws SQLException {
-    CommitteeRun.Outcome again =
-        runIn(
-            leased,
-            header.timeMicros(),
-            earlier.call,
-            true,
-            in -> (asked, question) -> null,
-            deadline);
-    return earlier.covers(again.notes().moves())
-        ? again.result()
-        : new StepResult.Failed(SqlFailure.conflict());
-  }
-
-  /**
-   * @param leavesSequences whether its effect leaves out the sequences that it sets
-   */
-  private CommitteeRun.Outcome runIn(
-      Route leased,
-      long timeMicros,
-      Call call,
-      boolean leavesSequences,
-      Function<CommitteeRun, CommitteeRun.Questions> questions,
-      long deadline)
-      throws SQLException {
-    header =
-        new Header(
-            0,
-            header.isolation(),
-            false,
-            header.isAlone(),
-            Header.NO_SNAPSHOT,
-            timeMicros,
-            header.seed(),
-            header.origin(),
-            true);
-    for (int tries = 1; ; tries++) {
-      CommitteeRun one =
-          CommitteeRun.begin(
-              leased,
-              new Header(
-                  0,
-                  Isolation.REPEATABLE_READ,
-                  false,
-                  false,
-                  Header.NO_SNAPSHOT,
-                  timeMicros,
-                  header.seed(),
-                  header.origin(),
-                  leavesSequences),
-              deadline);
-      try {
-        CommitteeRun.Outcome outcome =
-            one.run(
-                new Call(
-                    call.schema(),
-                    call.step(),
-                    call.index(),
-                    false,
-                    0,
-                    call.answers(),
-                    call.drawn()),
-                questions.apply(one),
-                false,
-                deadline);
-        if (outcome == null) {
-          throw SqlErrors.exception(
-              "40001",
-              "the transaction had to be repeated with the database to itself, and a statement did something else; run it again");
-        }
-        one.commit(deadline);
-        return outcome;
-      } catch (SQLTransactionRollbackException e) {
-        // A checkpoint makes replicas repeat the lease, which ends a statement that is under way.
-        if (!SqlErrors.failure(e).isEndedByGroup() || tries == RESTARTS_MAX) {
-          throw e;
-        }
-      } finally {
-        one.end();
-      }
-    }
-  }
-
-  /** The lease has ended all transactions of the committee, or it is over before it began. */
-  void leaveCommittee() {
-    Optional.ofNullable(run).ifPresent(CommitteeRun::leave);
-    endRun();
   }
 
   void rollback() {

@@ -10,7 +10,7 @@ import java.util.Set;
 enum FirstWord {
   /** A query, or something that begins like one. */
   MAY_READ,
-  /** A transaction of its own. */
+  /** Changes the schema. */
   DEFINES,
   /** Makes a setting, or asks for one. */
   SETS,

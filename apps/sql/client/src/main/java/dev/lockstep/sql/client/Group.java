@@ -7,7 +7,6 @@ import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientSettings;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.SqlCommand;
-import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -27,15 +26,9 @@ final class Group {
   private static final long PROXY_NANOS =
       TimeUnit.MICROSECONDS.toNanos(ClientSettings.defaults().timing().callTimeoutMicros());
 
-  /** Under a lease, a command is ordered in parts. */
-  private static final int LEASED_BYTES_MAX = 64 << 20;
-
   private final ServiceProxy proxy;
   private final int commandBytesMax;
   private final Runnable onDissent;
-
-  /** What carries its commands, if they belong to a lease. */
-  private SqlCommand.Lease leaseOrNull;
 
   /**
    * @param commandBytesMax longest command that can be ordered
@@ -48,18 +41,7 @@ final class Group {
   }
 
   int commandBytesMax() {
-    return isLeased() ? LEASED_BYTES_MAX : commandBytesMax;
-  }
-
-  /** The same group for the step with an index, of the transaction that has the lease. */
-  Group leased(long transaction, int index) {
-    Group leased = new Group(proxy, commandBytesMax, onDissent);
-    leased.leaseOrNull = new SqlCommand.Lease(SqlCommand.Lease.Action.RUN, transaction, index);
-    return leased;
-  }
-
-  boolean isLeased() {
-    return leaseOrNull != null;
+    return commandBytesMax;
   }
 
   /** An ordered command, without waiting. */
@@ -75,36 +57,16 @@ final class Group {
 
   private CompletableFuture<byte[]> order(SqlCommand command, Caller caller) throws SQLException {
     byte[] bytes = command.encode();
-    if (isLeased()) {
-      return orderParts(bytes, 0, caller);
-    } else if (bytes.length > commandBytesMax) {
+    if (bytes.length > commandBytesMax) {
       throw SqlErrors.exception(
-          new SqlFailure(
-              "54000",
-              SqlFailure.TOO_LARGE,
-              "the transaction has "
-                  + bytes.length
-                  + " bytes of statements and values, more than the "
-                  + commandBytesMax
-                  + " that the group orders at a time; do it in several transactions"));
+          "54000",
+          "the command has "
+              + bytes.length
+              + " bytes, more than the "
+              + commandBytesMax
+              + " that the group orders at a time");
     }
     return order(bytes, caller);
-  }
-
-  private CompletableFuture<byte[]> orderParts(byte[] whole, int from, Caller caller) {
-    int to = Math.min(whole.length, from + commandBytesMax / 2);
-    SqlCommand.Lease.Action action =
-        to < whole.length ? SqlCommand.Lease.Action.PART : leaseOrNull.action();
-    CompletableFuture<byte[]> reply =
-        order(
-            new SqlCommand.Lease(
-                    action,
-                    leaseOrNull.transaction(),
-                    leaseOrNull.index(),
-                    Arrays.copyOfRange(whole, from, to))
-                .encode(),
-            caller);
-    return to < whole.length ? reply.thenComposeAsync(any -> orderParts(whole, to, caller)) : reply;
   }
 
   private CompletableFuture<byte[]> order(byte[] bytes, Caller caller) {
@@ -151,9 +113,7 @@ final class Group {
 
   /** A question, which usually is not ordered. */
   CompletableFuture<byte[]> ask(SqlCommand command) {
-    return isLeased()
-        ? orderParts(command.encode(), 0, proxy)
-        : proxy.invokeUnorderedAsync(command.encode(), SqlReply::isSame, all -> all.get(0));
+    return proxy.invokeUnorderedAsync(command.encode(), SqlReply::isSame, all -> all.get(0));
   }
 
   /**
@@ -205,14 +165,9 @@ final class Group {
         unknown ? "08007" : "08006", "the group did not answer: " + cause.getMessage());
   }
 
-  /** An ordered command and its answer; asks again during a checkpoint or another's lease. */
+  /** An ordered command and its answer. */
   SqlReply call(SqlCommand command, long deadline) throws SQLException {
-    for (long since = System.nanoTime(); ; pause(since, deadline)) {
-      SqlReply reply = await(order(command, deadline), deadline);
-      if (!(reply instanceof SqlReply.Deferred)) {
-        return reply;
-      }
-    }
+    return await(order(command, deadline), deadline);
   }
 
   /** Like {@link #call}, in parts if it must. Each part has as much time as the whole. */
@@ -231,7 +186,8 @@ final class Group {
                 command.certificate().transaction(),
                 from,
                 whole.length,
-                Arrays.copyOfRange(whole, from, to));
+                Arrays.copyOfRange(whole, from, to),
+                command.defines());
         long until = System.nanoTime() + nanos;
         reply = await(order(part, until), until);
       }
@@ -241,29 +197,12 @@ final class Group {
     }
   }
 
-  /** Waits for the beginning of a read. A lease notices those who wait only in the order. */
-  SqlReply awaitRead(SqlCommand.BeginRead begin, CompletableFuture<byte[]> asked, long deadline)
-      throws SQLException {
-    long since = System.nanoTime();
-    for (CompletableFuture<byte[]> call = asked; ; call = order(begin)) {
-      try {
-        return awaitAnswer(call, deadline);
-      } catch (SQLException e) {
-        if (e.getErrorCode() != SqlFailure.LEASED) {
-          throw e;
-        }
-        pause(since, deadline);
-      }
-    }
-  }
-
   private static void pause(long since, long deadline) throws SQLException {
     long now = System.nanoTime();
     long pause = Math.min(DEFERRED_PAUSE_NANOS_MAX, DEFERRED_PAUSE_NANOS + (now - since) / 20);
     if (deadline - now < 3 * pause) {
       throw SqlErrors.exception(
-          "57014",
-          "the statement has waited for too long for another transaction's schema change, or for a checkpoint");
+          "57014", "the commit has waited for too long for other large commits");
     }
     LockSupport.parkNanos(pause);
   }

@@ -27,6 +27,7 @@ final class Journal {
       Map<Integer, Endorsement> endorsements,
       long bytes,
       boolean publishes,
+      boolean defines,
       boolean defers) {}
 
   /** A savepoint, and how many effects came before it. */
@@ -38,7 +39,7 @@ final class Journal {
   private final long transaction;
   private final List<Entry> entries =
       new ArrayList<>(
-          List.of(new Entry(new byte[0], Certificate.start(), Map.of(), 0, false, false)));
+          List.of(new Entry(new byte[0], Certificate.start(), Map.of(), 0, false, false, false)));
   private final List<Mark> marks = new ArrayList<>();
 
   Journal(long transaction) {
@@ -60,6 +61,11 @@ final class Journal {
   /** Whether its commit has to be ordered. */
   boolean publishes() {
     return last().publishes;
+  }
+
+  /** Whether it has changed the schema. */
+  boolean defines() {
+    return last().defines;
   }
 
   /** Whether deferred constraints have still to be checked. */
@@ -93,6 +99,7 @@ final class Journal {
             endorsements,
             bytes() + effect.length + EFFECT_BYTES,
             publishes() || notes.has(Notes.Flag.PUBLISHES),
+            defines() || notes.has(Notes.Flag.DEFINES),
             notes.has(Notes.Flag.DEFERS)));
   }
 

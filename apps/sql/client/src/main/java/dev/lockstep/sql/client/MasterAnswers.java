@@ -1,9 +1,7 @@
 package dev.lockstep.sql.client;
 
-import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
-import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /** What a correct master may answer. */
@@ -24,9 +22,7 @@ final class MasterAnswers {
       if (result instanceof StepResult.NeedsRanges needs) {
         return !hasIds && !needs.counts().isEmpty() && needs.counts().size() <= IDS_MAX;
       } else if (result instanceof StepResult.Wrote wrote) {
-        return isPossible(wrote.result(), checked.step(), true)
-            && (wrote.carry() == StepResult.Wrote.Carry.NEVER
-                || Arrays.equals(wrote.digest(), ResultHash.digest(wrote.rows())));
+        return isPossible(wrote.result(), checked.step(), true);
       }
       return isPossible(result, checked.step(), hasIds);
     }
@@ -43,6 +39,8 @@ final class MasterAnswers {
               ? done.results().size() == batch.statements().size()
               : done.results().size() <= batch.statements().size());
     }
-    return result instanceof StepResult.Done;
+    return step instanceof SqlStep.Describe
+        ? result instanceof StepResult.Described
+        : result instanceof StepResult.Done;
   }
 }

@@ -34,7 +34,7 @@ final class Placement {
       new SqlFailure(
           "40001",
           SqlFailure.ENDED_BY_GROUP,
-          "the transaction was rolled back, because the master or the schema has changed; run it again");
+          "the transaction was rolled back, because the replicas that ran it have changed or have lost it; run it again");
 
   /** How often a replica may fail to do a request, for reasons that a correct one can have. */
   private static final int EXCUSES_MAX = 6;

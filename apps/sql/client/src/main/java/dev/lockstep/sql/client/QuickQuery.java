@@ -62,9 +62,10 @@ final class QuickQuery {
                 Header.NO_SNAPSHOT,
                 ReadTransaction.clock(),
                 id,
-                0,
-                false));
-    call = new Call(schema, route.checked(step, 0), 0, true, 0, Map.of(), Drawn.NONE);
+                0));
+    call =
+        new Call(
+            schema, new SqlStep.Checked(step, 0, 0, List.of()), 0, true, 0, Map.of(), Drawn.NONE);
   }
 
   /** Null if the query must go to all replicas. */

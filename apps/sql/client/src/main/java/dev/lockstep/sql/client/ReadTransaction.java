@@ -69,7 +69,10 @@ final class ReadTransaction implements SessionLinks.Listener {
    */
   StepResult perform(SqlStep given, long deadline) throws SQLException {
 
-    SqlStep step = route.checked(given, clockMicros);
+    SqlStep step =
+        given instanceof SqlStep.Execute || given instanceof SqlStep.Batch
+            ? new SqlStep.Checked(given, clockMicros, 0, List.of())
+            : given;
     int index = stepsBegun++;
     answers.expectNone();
     if (index < STEPS_KEPT) {
@@ -82,7 +85,7 @@ final class ReadTransaction implements SessionLinks.Listener {
     SqlCommand.BeginRead begin = new SqlCommand.BeginRead(id, schema);
     CompletableFuture<byte[]> beginning = route.group().ask(begin);
     send(client.all(), index, step);
-    SqlReply reply = route.group().awaitRead(begin, beginning, deadline);
+    SqlReply reply = route.group().awaitAnswer(beginning, deadline);
     if (!(reply instanceof SqlReply.ReadBegun begun)) {
       throw Group.unexpected(reply);
     }
@@ -105,7 +108,7 @@ final class ReadTransaction implements SessionLinks.Listener {
    * See {@link AdvisoryLocks.Snapshot}. Returns this one, or a newer one that has read the same.
    */
   ReadTransaction caughtUp(long key, long deadline) throws SQLException {
-    if (!client.group().isStale(new SqlCommand.CheckLock(key, id, version), deadline)) {
+    if (!client.group().isStale(new SqlCommand.CheckLock(key, version), deadline)) {
       return this;
     }
     ReadTransaction newer = new ReadTransaction(route, schema, clockMicros);
@@ -128,7 +131,7 @@ final class ReadTransaction implements SessionLinks.Listener {
     if (index == stepsBegun - 1) {
       answers.expect(replicas, attempt, index);
     }
-    client.links().send(replicas, new SessionMessage.Operation(id, attempt, index, true, step));
+    client.links().send(replicas, new SessionMessage.Operation(id, attempt, index, step));
   }
 
   private void sendAgain(List<Integer> replicas) {

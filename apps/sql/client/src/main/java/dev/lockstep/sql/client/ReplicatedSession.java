@@ -8,6 +8,7 @@ import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlFailure;
+import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
@@ -18,12 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The session of {@link ReplicatedSqlClient}. */
 final class ReplicatedSession implements SqlSession {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicatedSession.class);
 
   /** How often a statement with auto-commit is run whose commit conflicts. */
   private static final int TRIES_MAX = 50;
@@ -43,7 +41,7 @@ final class ReplicatedSession implements SqlSession {
   private final Notifications.Inbox inbox = new Notifications.Inbox();
 
   private final SingleSteps single = new SingleSteps();
-  private volatile SessionTransaction writing;
+  private volatile CommitteeTransaction writing;
   private volatile ReadTransaction reading;
 
   private volatile boolean closed;
@@ -125,12 +123,12 @@ final class ReplicatedSession implements SqlSession {
 
   @Override
   public boolean isInTransaction() {
-    return writing != null && !writing.isEmpty() || reading != null;
+    return writing != null || reading != null;
   }
 
   @Override
-  public boolean isExclusive() {
-    return writing != null && writing.leased() != null;
+  public boolean hasChangedSchema() {
+    return writing != null && writing.hasChangedSchema();
   }
 
   @Override
@@ -145,18 +143,6 @@ final class ReplicatedSession implements SqlSession {
       throw new IllegalArgumentException("a lock timeout cannot be " + millis + " ms");
     }
     state.lockMillis = millis;
-  }
-
-  @Override
-  public void lockDatabase() throws SQLException {
-    checkOpen();
-    if (autoCommit || readOnly) {
-      throw SqlErrors.exception(
-          readOnly ? "25006" : "25P01", "only a transaction that may write can lock the database");
-    }
-    client.require(Need.WRITE);
-    checkRights(deadline());
-    done(writing().exclusively(schemaText(), new SqlStep.UseSchema(schemaText()), deadline()));
   }
 
   @Override
@@ -248,22 +234,28 @@ final class ReplicatedSession implements SqlSession {
   private SqlResult execute(SqlStatement statement, long deadline) throws SQLException {
     FirstWord first = FirstWord.of(statement.sql());
     if (first == FirstWord.DEFINES) {
-      return define(statement, deadline);
+      if (readOnly) {
+        throw SqlErrors.exception("25006", "the transaction may only read");
+      }
+      client.require(SqlCommand.DEFINE);
+      client.recordLocale(deadline);
+    } else if (autoCommit && ExportRequest.isOfSequences(statement.sql())) {
+      SqlReply reply =
+          client
+              .group()
+              .call(
+                  new SqlCommand.ListSequences(ExportRequest.raisedBy(statement.sql())), deadline);
+      if (!(reply instanceof SqlReply.Result listed)) {
+        throw Group.unexpected(reply);
+      }
+      return done(listed.result());
     }
     SqlResult own = ownResultOrNull(statement, first, deadline);
     if (own != null) {
       return own;
     }
     SqlStep.Execute step = new SqlStep.Execute(MaxRows.without(statement), List.of());
-    SqlResult result;
-    if (!autoCommit) {
-      result = inTransaction(step, deadline);
-    } else if ((readOnly || (isReader && !ExportRequest.isOfSequences(statement.sql())))
-        && !usesCommittee()) {
-      result = done(readAlone(step, deadline));
-    } else {
-      result = done(now(step, deadline));
-    }
+    SqlResult result = autoCommit ? done(now(step, deadline)) : inTransaction(step, deadline);
     return MaxRows.cut(result, statement.maxRows());
   }
 
@@ -295,20 +287,27 @@ final class ReplicatedSession implements SqlSession {
       }
       return done(reading.perform(step, deadline));
     }
-    return done(writing().perform(schemaText(), step, deadline));
+    return done(perform(step, false, deadline));
   }
 
-  /** The transaction that is open, or a new one. */
-  private SessionTransaction writing() throws SQLException {
+  /**
+   * Does a step in the open transaction or a new one, and then the statements with which a function
+   * has ended.
+   */
+  private StepResult perform(SqlStep step, boolean isAlone, long deadline) throws SQLException {
     if (writing == null) {
-      writing =
-          new SessionTransaction(
-              client.route(),
-              single,
-              state,
-              new CommitteeTransaction(client.route(), state, isolation, onlyReads(), autoCommit));
+      writing = new CommitteeTransaction(client.route(), state, isolation, onlyReads(), isAlone);
     }
-    return writing;
+    CommitteeTransaction open = writing;
+    StepResult result = open.perform(schemaText(), step, deadline);
+    for (String sql : open.takeStatements()) {
+      StepResult later =
+          perform(new SqlStep.Execute(SqlStatement.of(sql), List.of()), false, deadline());
+      if (later.failureOrNull() != null) {
+        return later;
+      }
+    }
+    return result;
   }
 
   private StepResult readAlone(SqlStep step, long deadline) throws SQLException {
@@ -327,9 +326,7 @@ final class ReplicatedSession implements SqlSession {
   /** A transaction of one step. */
   private StepResult now(SqlStep step, long deadline) throws SQLException {
     String sql = SingleSteps.mayRead(step) ? step.statements().get(0).sql() : null;
-    if (!usesCommittee() || ExportRequest.isOfSequences(sql)) {
-      return ordered(step, deadline);
-    }
+
     if (sql != null && !client.isWriter(sql)) {
       StepResult read = single.query(client.route(), schemaText(), step, deadline);
       if (!SingleSteps.needsWriting(read)) {
@@ -337,14 +334,18 @@ final class ReplicatedSession implements SqlSession {
       }
       client.noteWriter(sql);
     }
-    return onCommittee(step, deadline);
+    StepResult result = onCommittee(step, true, deadline);
+    return result.failureOrNull() != null
+            && result.failureOrNull().sqlState().equals(SqlFailure.NEEDS_TRANSACTION)
+        ? onCommittee(step, false, deadline)
+        : result;
   }
 
-  private StepResult onCommittee(SqlStep step, long deadline) throws SQLException {
+  private StepResult onCommittee(SqlStep step, boolean isAlone, long deadline) throws SQLException {
     long changes = locks.changes();
     for (int tries = 1; ; tries++) {
       try {
-        StepResult result = writing().perform(schemaText(), step, deadline);
+        StepResult result = perform(step, isAlone, deadline);
         end(result.failureOrNull() == null);
         return result;
       } catch (SQLTransactionRollbackException e) {
@@ -356,46 +357,6 @@ final class ReplicatedSession implements SqlSession {
       } finally {
         endWithLocks(false);
       }
-    }
-  }
-
-  /** If no command can hold it, a lease may. */
-  private StepResult ordered(SqlStep step, long deadline) throws SQLException {
-    try {
-      StepResult result = single.perform(client.route(), schemaText(), step, deadline);
-      if (!SessionTransaction.isTooLarge(result.failureOrNull())) {
-        return result;
-      }
-    } catch (SQLException e) {
-      if (e.getErrorCode() != SqlFailure.TOO_LARGE) {
-        throw e;
-      }
-    }
-    StepResult result = null;
-    try {
-      result = writing().exclusively(schemaText(), step, deadline());
-      return result;
-    } finally {
-      end(result != null && result.failureOrNull() == null);
-    }
-  }
-
-  private SqlResult define(SqlStatement statement, long deadline) throws SQLException {
-    if (readOnly) {
-      throw SqlErrors.exception("25006", "the transaction may only read");
-    }
-    // A refusal by the group would come after the lease has ended all other transactions.
-    client.require(SqlCommand.DEFINE);
-    client.recordLocale(deadline);
-    SqlStep step = new SqlStep.Execute(MaxRows.without(statement), List.of());
-    if (!autoCommit) {
-      return done(writing().exclusively(schemaText(), step, deadline));
-    }
-    client.committee().drain(0, deadline);
-    try {
-      return done(ordered(step, deadline));
-    } finally {
-      client.ids().forget();
     }
   }
 
@@ -425,27 +386,20 @@ final class ReplicatedSession implements SqlSession {
   }
 
   private StepResult batchInTransaction(SqlStep step) throws SQLException {
-    return writing().perform(schemaText(), step, deadline());
+    return perform(step, false, deadline());
   }
 
   @Override
   public SqlDescription describe(String sql) throws SQLException {
-    StepResult result = question(new SqlStep.Describe(sql));
+    checkOpen();
+    SqlStep step = new SqlStep.Describe(sql);
+    StepResult result =
+        hasChangedSchema() ? perform(step, false, deadline()) : readAlone(step, deadline());
     if (result instanceof StepResult.Described described) {
       return described.description();
     }
     done(result);
     throw SqlErrors.exception("08P01", "the replicas answered something else");
-  }
-
-  /**
-   * Asked of what is committed, beside a transaction that may be open, unless that has the lease.
-   */
-  private StepResult question(SqlStep step) throws SQLException {
-    checkOpen();
-    return isExclusive()
-        ? writing.leased().ask(schemaText(), step, deadline())
-        : readAlone(step, deadline());
   }
 
   // ---- transactions -------------------------------------------------------------------------
@@ -471,13 +425,13 @@ final class ReplicatedSession implements SqlSession {
   private void end(boolean commits) throws SQLException {
     checkOpen();
     endReading();
-    SessionTransaction ending = writing;
+    CommitteeTransaction ending = writing;
     writing = null;
 
     if (ending != null && commits) {
       ending.commit(deadline());
     } else if (ending != null) {
-      ending.rollback(deadline());
+      ending.rollback();
     }
   }
 
@@ -524,7 +478,7 @@ final class ReplicatedSession implements SqlSession {
     checkOpen();
     locks.cancel();
     single.cancel();
-    SessionTransaction write = writing;
+    CommitteeTransaction write = writing;
     if (write != null) {
       write.cancel();
     }
@@ -554,16 +508,11 @@ final class ReplicatedSession implements SqlSession {
     if (!closed) {
       closed = true;
       client.forget(this);
-      SessionTransaction open = writing;
-      try {
-        single.cancel();
-        single.abort();
-        if (open != null) {
-          open.abort();
-        }
-      } catch (SQLException e) {
-        // The group ends it when its time is over.
-        LOG.debug("a transaction cannot be rolled back while its session is aborted", e);
+      CommitteeTransaction open = writing;
+      single.cancel();
+      single.abort();
+      if (open != null) {
+        open.abandon();
       }
       ReadTransaction read = reading;
       if (read != null) {

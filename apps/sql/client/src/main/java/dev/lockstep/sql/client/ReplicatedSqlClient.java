@@ -10,7 +10,6 @@ import dev.lockstep.protocol.view.View;
 import dev.lockstep.sql.message.CommitteeMessage;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
-import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.TrialLoad;
 import java.io.IOException;
@@ -63,7 +62,7 @@ final class ReplicatedSqlClient implements SqlClient {
   private final AtomicLong verifiedNanos = new AtomicLong(System.nanoTime() - VERIFY_PAUSE_NANOS);
   private final ExecutorService background = thread("lockstep-sql-verify");
   private final ScheduledExecutorService keeper = thread("lockstep-sql-locks");
-  private final ScheduledExecutorService timer = thread("lockstep-sql-lease");
+  private final ScheduledExecutorService timer = thread("lockstep-sql-alive");
   private volatile Map<String, Object> properties;
   private volatile boolean hasLocale;
   private volatile boolean closed;
@@ -171,17 +170,9 @@ final class ReplicatedSqlClient implements SqlClient {
     return proxy.view().members().stream().map(View.Member::replica).toList();
   }
 
-  List<Integer> others(int master) {
-    return all().stream().filter(replica -> replica != master).toList();
-  }
-
   /** Not to be guessed, and not to be met by another program with this identity. */
   long newTransactionId() {
     return random.nextLong();
-  }
-
-  void noteMasterFailure(int master) {
-    LOG.info("master {} does not answer; asking the group for another one", master);
   }
 
   /**
@@ -222,17 +213,12 @@ final class ReplicatedSqlClient implements SqlClient {
       links().send(all(), new SessionMessage.End(id));
       return true;
     } catch (SQLException e) {
-      return e.getErrorCode() == SqlFailure.LEASED;
+      return false;
     }
   }
 
   Route route() {
     return new Route(this, group, ids);
-  }
-
-  /** For tasks that never wait. */
-  ScheduledExecutorService timer() {
-    return timer;
   }
 
   void forget(ReplicatedSession session) {

@@ -40,8 +40,6 @@ final class SessionLinks implements AutoCloseable {
   interface Listener {
     void onAnswer(int replica, SessionMessage.Answer answer);
 
-    default void onVoucher(int replica, SessionMessage.Voucher voucher) {}
-
     default void onReply(int replica, CommitteeMessage.Reply reply) {}
 
     /** What was sent to this replica before is lost. */
@@ -56,7 +54,7 @@ final class SessionLinks implements AutoCloseable {
     void onDigest(int replica, SessionMessage.Digest digest);
   }
 
-  private static final int QUEUED_BYTES_MAX = 4 * Certificate.BYTES_MAX;
+  private static final int QUEUED_BYTES_MAX = 2 * Certificate.BYTES_MAX;
   private static final long CONNECTED_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final EventLoopGroup group = Transports.daemonLoops(1, "lockstep-sql-client");
@@ -113,7 +111,8 @@ final class SessionLinks implements AutoCloseable {
                     ? new TlsIdentity(credentials.key(), List.of(credentials.certificate()))
                     : null,
                 trust,
-                limits.withFrames(limits.inboundFrameBytes(), QUEUED_BYTES_MAX)),
+                limits.withFrames(
+                    Math.max(limits.inboundFrameBytes(), Certificate.BYTES_MAX), QUEUED_BYTES_MAX)),
             new Events(),
             new NetworkCounters());
     links.start();
@@ -163,11 +162,7 @@ final class SessionLinks implements AutoCloseable {
         if (listener != null) {
           listener.onAnswer(replica, answer);
         }
-      } else if (message instanceof SessionMessage.Voucher voucher) {
-        Listener listener = listeners.get(voucher.transaction());
-        if (listener != null) {
-          listener.onVoucher(replica, voucher);
-        }
+
       } else if (message instanceof SessionMessage.Digest digest) {
         digestListeners.forEach(each -> each.onDigest(replica, digest));
       }

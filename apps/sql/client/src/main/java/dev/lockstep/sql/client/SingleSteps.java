@@ -1,32 +1,25 @@
 package dev.lockstep.sql.client;
 
-import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
-import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import java.sql.SQLException;
-import java.sql.SQLTransactionRollbackException;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does steps that are transactions of their own. One thread at a time, but for {@link #cancel} and
- * {@link #abort}.
+ * Does queries that are transactions of their own. One thread at a time, but for {@link #cancel}
+ * and {@link #abort}.
  */
 @NullMarked
 final class SingleSteps {
   /** Replicas that do not agree about a query for so often never will. */
   private static final int READ_ATTEMPTS_MAX = 4;
 
-  /** How often a step is run that conflicts with others. */
-  private static final int TRIES_MAX = 10;
-
   private volatile @Nullable QuickQuery asking;
   private volatile @Nullable ReadTransaction reading;
-  private volatile @Nullable WriteTransaction writing;
 
   /** Whether a read was refused because it is more than that. */
   static boolean needsWriting(StepResult read) {
@@ -72,84 +65,18 @@ final class SingleSteps {
     }
   }
 
-  /** Does a statement or a batch. A change is done where it is ordered, if it cannot take long. */
-  StepResult perform(Route route, String schema, SqlStep given, long deadline) throws SQLException {
-    if (mayRead(given)) {
-      StepResult read =
-          read(
-              route,
-              schema,
-              given,
-              route.group().isLeased() ? 0 : ReadTransaction.clock(),
-              deadline);
-      if (!needsWriting(read)) {
-        return read;
-      }
-    }
-    try {
-      SqlStep step = route.checked(given, 0);
-      SqlReply reply = route.group().call(new SqlCommand.ExecuteNow(schema, step), deadline);
-      if (!(reply instanceof SqlReply.Result result)) {
-        throw Group.unexpected(reply);
-      }
-      return result.result().visible();
-    } catch (SQLTransactionRollbackException e) {
-      if (e.getErrorCode() == SqlFailure.UNTRIED) {
-        return tried(route, schema, given, deadline);
-      }
-      throw e;
-    }
-  }
-
-  /**
-   * What is ordered all replicas must finish, whatever time and memory it takes. So what may take
-   * much is done ahead of the order first; if that fails, nobody has to.
-   */
-  StepResult tried(Route route, String schema, SqlStep step, long deadline) throws SQLException {
-    long nanos = deadline - System.nanoTime();
-    for (int attempts = 1; ; attempts++) {
-      try {
-        WriteTransaction alone = WriteTransaction.begin(route, schema, deadline);
-        writing = alone;
-        StepResult result = alone.performBatch(step, deadline);
-        if (result.failureOrNull() == null) {
-          writing = null;
-          alone.commit(System.nanoTime() + nanos);
-        } else if (route.group().isLeased()) {
-          alone.confirmFailure(System.nanoTime() + nanos);
-        }
-        if (!isConflict(result.failureOrNull()) || attempts == TRIES_MAX) {
-          return result;
-        }
-      } catch (SQLException e) {
-        if (!isConflict(SqlErrors.failure(e)) || attempts == TRIES_MAX) {
-          throw e;
-        }
-      } finally {
-        abort();
-        writing = null;
-      }
-    }
-  }
-
   private static boolean isConflict(@Nullable SqlFailure failure) {
-    return failure != null
-        && failure.sqlState().equals("40001")
-        && failure.vendorCode() != SqlFailure.LEASE_LOST;
+    return failure != null && failure.sqlState().equals("40001");
   }
 
   void cancel() {
     Optional.ofNullable(asking).ifPresent(QuickQuery::cancel);
-    Optional.ofNullable(writing).ifPresent(WriteTransaction::cancel);
+
     Optional.ofNullable(reading).ifPresent(ReadTransaction::cancel);
   }
 
   /** Ends the transaction that is under way. */
-  void abort() throws SQLException {
+  void abort() {
     Optional.ofNullable(reading).ifPresent(ReadTransaction::end);
-    WriteTransaction open = writing;
-    if (open != null) {
-      open.rollback();
-    }
   }
 }

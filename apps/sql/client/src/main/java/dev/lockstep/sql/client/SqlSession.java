@@ -63,8 +63,8 @@ public interface SqlSession extends AutoCloseable {
   /** What {@link #setSchema} was told last, or the engine's default. */
   String schema() throws SQLException;
 
-  /** Whether the open transaction has the whole database, so that other sessions wait for it. */
-  default boolean isExclusive() {
+  /** Whether the open transaction has changed the schema, which other sessions do not see yet. */
+  default boolean hasChangedSchema() {
     return false;
   }
 
@@ -78,11 +78,6 @@ public interface SqlSession extends AutoCloseable {
    * no limit.
    */
   default void setLockTimeoutMillis(int millis) {}
-
-  /** Gives the open transaction the whole database, as a definition would. */
-  default void lockDatabase() throws SQLException {
-    throw SqlErrors.exception("0A000", "this session cannot lock the database");
-  }
 
   /** From now on the session gets the notifications that transactions commit on a channel. */
   default void listen(String channel) throws SQLException {

@@ -25,8 +25,14 @@ public record Certificate(
     byte[] previous,
     List<byte[]> effects,
     Map<Integer, Endorsement> endorsements) {
-  /** The most that the effects of a transaction may take, and also each of its steps. */
-  public static final int BYTES_MAX = 24 << 20;
+  /** The most that the rows of one statement may take. */
+  public static final int ROW_BYTES_MAX = 24 << 20;
+
+  /** The most that a statement or a batch may take with its values. */
+  public static final int STEP_BYTES_MAX = 64 << 20;
+
+  /** The most that the effects of a transaction may take. */
+  public static final int BYTES_MAX = ROW_BYTES_MAX + STEP_BYTES_MAX;
 
   public Certificate {
     effects = List.copyOf(effects);

@@ -24,11 +24,7 @@ final class CheckedCodec {
     } else {
       MessageCodec.writeBatch(out, (SqlStep.Batch) checked.step());
     }
-    writeRest(out, checked);
-  }
 
-  /** All but the step inside. */
-  static void writeRest(ByteWriter out, SqlStep.Checked checked) {
     out.i64(checked.clockMicros()).i32(checked.rowBytesMax());
     MessageCodec.writeList(
         out,
@@ -41,13 +37,7 @@ final class CheckedCodec {
         in.flag()
             ? MessageCodec.readBatch(in)
             : new SqlStep.Execute(MessageCodec.readStatement(in), MessageCodec.readIds(in));
-    return readRest(in, step);
-  }
 
-  static SqlStep.Checked readRest(ByteReader in, SqlStep step) throws RefusedException {
-    if (!(step instanceof SqlStep.Execute || step instanceof SqlStep.Batch)) {
-      throw ValueCodec.malformed("Only statements and batches are checked");
-    }
     return new SqlStep.Checked(
         step,
         in.i64(),
@@ -71,7 +61,7 @@ final class CheckedCodec {
 
   static void write(ByteWriter out, StepResult.Wrote wrote) {
     MessageCodec.writeStepResult(out.u8(WROTE), wrote.result());
-    out.bytes(wrote.digest()).u8(wrote.carry().ordinal()).bytes(wrote.rows());
+    out.bytes(wrote.rows());
   }
 
   static StepResult readWrote(ByteReader in) throws RefusedException {
@@ -80,30 +70,6 @@ final class CheckedCodec {
       throw ValueCodec.malformed("A change has a result that no statement has");
     }
     StepResult result = MessageCodec.readStepResult(in, kind);
-    byte[] digest = in.bytes(ResultHash.BYTES);
-    int carry = in.u8();
-    if (carry >= StepResult.Wrote.Carry.values().length) {
-      throw ValueCodec.malformed("A change has the unknown kind " + carry);
-    }
-    return new StepResult.Wrote(
-        result, digest, StepResult.Wrote.Carry.values()[carry], in.bytes(Integer.MAX_VALUE));
-  }
-
-  static void write(ByteWriter out, Map<Integer, WrittenRows> written) {
-    out.i32(written.size());
-    new TreeMap<>(written)
-        .forEach((claim, rows) -> out.i32(claim).bytes(rows.resultHash()).bytes(rows.rows()));
-  }
-
-  static Map<Integer, WrittenRows> readWritten(ByteReader in) throws RefusedException {
-    Map<Integer, WrittenRows> written = new TreeMap<>();
-    for (int i = in.count(12); i > 0; i--) {
-      written.put(
-          in.i32(), new WrittenRows(in.bytes(ResultHash.BYTES), in.bytes(Integer.MAX_VALUE)));
-    }
-    if (written.isEmpty()) {
-      throw ValueCodec.malformed("A commit with rows has none");
-    }
-    return written;
+    return new StepResult.Wrote(result, in.bytes(Integer.MAX_VALUE));
   }
 }

@@ -3,7 +3,6 @@ package dev.lockstep.sql.message;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
-import dev.lockstep.sql.message.CommitteeMessage.Drain;
 import dev.lockstep.sql.message.CommitteeMessage.End;
 import dev.lockstep.sql.message.CommitteeMessage.Header;
 import dev.lockstep.sql.message.CommitteeMessage.Inquiry;
@@ -33,8 +32,7 @@ final class CommitteeCodec {
       out.u8(0).i64(inquiry.number());
     } else if (message instanceof Report report) {
       report.standing().write(out.u8(1).i64(report.number()));
-    } else if (message instanceof Drain drain) {
-      out.u8(8).i64(drain.number()).i64(drain.transaction());
+
     } else if (message instanceof Listen listen) {
       out.u8(2).i64(listen.after());
     } else if (message instanceof Notified notified) {
@@ -63,11 +61,7 @@ final class CommitteeCodec {
         .u8(header.isolation().ordinal())
         .flag(header.isReadOnly())
         .flag(header.isAlone());
-    out.i64(header.snapshot())
-        .i64(header.timeMicros())
-        .i64(header.seed())
-        .i64(header.origin())
-        .flag(header.leavesSequences());
+    out.i64(header.snapshot()).i64(header.timeMicros()).i64(header.seed()).i64(header.origin());
     out.i32(request.attempt()).i32(request.from().count()).bytes(request.from().digest());
     MessageCodec.writeList(out, request.from().savepoints(), ByteWriter::i32);
     if (request.work() instanceof Run run) {
@@ -95,7 +89,7 @@ final class CommitteeCodec {
           case 1 -> new Report(in.i64(), Standing.read(in));
           case 2 -> new Listen(in.i64());
           case 3 -> new Notified(in.i64(), MessageCodec.readList(in, 16, Notification::read));
-          case 8 -> new Drain(in.i64(), in.i64());
+
           case 6 ->
               new Request(
                   new Header(
@@ -106,8 +100,7 @@ final class CommitteeCodec {
                       in.i64(),
                       in.i64(),
                       in.i64(),
-                      in.i64(),
-                      in.flag()),
+                      in.i64()),
                   in.i32(),
                   new Position(
                       in.i32(),

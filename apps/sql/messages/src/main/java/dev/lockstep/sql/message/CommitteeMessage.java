@@ -3,7 +3,6 @@ package dev.lockstep.sql.message;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -20,17 +19,6 @@ public sealed interface CommitteeMessage {
    * Asks for a {@link Report}. It also shows that the connection's transactions are still wanted.
    */
   record Inquiry(long number) implements CommitteeMessage {}
-
-  /**
-   * Asks the master to hold new transactions back for a definition or a lease. It answers with a
-   * {@link Report} once the open writers have ended, or are not waited for any longer.
-   *
-   * @param transaction the client's own, which is not waited for
-   */
-  record Drain(long number, long transaction) implements CommitteeMessage {
-    /** How long the master waits at most. */
-    public static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
-  }
 
   /** Answers an {@link Inquiry}. */
   record Report(long number, Standing standing) implements CommitteeMessage {}
@@ -52,8 +40,6 @@ public sealed interface CommitteeMessage {
    * @param snapshot the version at which a {@link SqlCommand.Pin} has taken its snapshot, or {@link
    *     #NO_SNAPSHOT}
    * @param origin see {@link Notification#origin}
-   * @param leavesSequences whether its client orders its {@link Notes#moves}, which its effects
-   *     then leave out
    */
   record Header(
       long transaction,
@@ -63,8 +49,7 @@ public sealed interface CommitteeMessage {
       long snapshot,
       long timeMicros,
       long seed,
-      long origin,
-      boolean leavesSequences) {
+      long origin) {
     public static final long NO_SNAPSHOT = -1;
 
     /** Whether all its statements read one snapshot of the order. */
@@ -158,9 +143,7 @@ public sealed interface CommitteeMessage {
     /** The replica cannot take part in this transaction any more. */
     GONE,
     /** The replica is behind, or was disturbed. */
-    AGAIN,
-    /** Another transaction has the schema lease. */
-    LEASED
+    AGAIN
   }
 
   /**

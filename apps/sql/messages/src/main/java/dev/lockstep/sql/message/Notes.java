@@ -36,6 +36,8 @@ public record Notes(
   public enum Flag {
     /** Its effect has to be ordered at the commit. */
     PUBLISHES,
+    /** It has changed the schema. */
+    DEFINES,
     /** Deferred constraints have still to be checked. */
     DEFERS,
     /** Its result depends on the locks of other transactions. */

@@ -6,6 +6,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * What of results must be the same on all replicas, as a hash. Rows are hashed in their order where
@@ -28,7 +29,12 @@ public final class ResultHash {
   /** The hash of a result. */
   public static byte[] of(StepResult result) {
     if (result instanceof StepResult.Wrote wrote) {
-      return withRows(withoutRows(wrote), wrote.digest());
+      return digest(
+          new ByteWriter()
+              .u8(5)
+              .bytes(of(wrote.result()))
+              .bytes(digest(wrote.rows()))
+              .toByteArray());
     }
     MessageDigest digest = sha256();
     if (result instanceof StepResult.Done done) {
@@ -40,6 +46,21 @@ public final class ResultHash {
     } else if (result instanceof StepResult.Batch batch) {
       digest.update((byte) 3);
       batch.results().forEach(each -> digest.update(of(each)));
+    } else if (result instanceof StepResult.Described described) {
+      // The rest may date from before a definition of the same transaction.
+      ByteWriter out = new ByteWriter().u8(4).flag(described.description().columnsOrNull() != null);
+      MessageCodec.writeList(
+          out,
+          Objects.requireNonNullElse(described.description().columnsOrNull(), List.of()),
+          (to, column) ->
+              to.text(column.label())
+                  .i32(column.jdbcType())
+                  .text(column.typeName())
+                  .i32(column.precision())
+                  .i32(column.scale()));
+      MessageCodec.writeList(
+          out, described.description().parameters(), (to, each) -> to.text(each.typeName()));
+      digest.update(out.toByteArray());
     } else {
       digest.update((byte) 2);
       ByteWriter out = new ByteWriter();
@@ -47,16 +68,6 @@ public final class ResultHash {
       digest.update(out.toByteArray());
     }
     return digest.digest();
-  }
-
-  /** The part of a change's hash that does not cover its rows. */
-  public static byte[] withoutRows(StepResult.Wrote wrote) {
-    return digest(
-        new ByteWriter().u8(wrote.carry().ordinal()).bytes(of(wrote.result())).toByteArray());
-  }
-
-  static byte[] withRows(byte[] withoutRows, byte[] rowsDigest) {
-    return digest(new ByteWriter().u8(5).bytes(withoutRows).bytes(rowsDigest).toByteArray());
   }
 
   /** SHA-256. */

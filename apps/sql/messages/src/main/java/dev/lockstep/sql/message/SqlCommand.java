@@ -3,7 +3,6 @@ package dev.lockstep.sql.message;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,53 +19,16 @@ public sealed interface SqlCommand {
   /** The right to change the schema. */
   String DEFINE = "define";
 
-  /** Fixes the snapshot of a transaction that may change something. */
-  record Begin(long transaction, String schema) implements SqlCommand {}
-
   /**
-   * Ends a transaction: every replica does the steps on the transaction's snapshot, and it is
-   * committed if they come to what the client was shown.
+   * Asks for statements that set sequences; see {@link ExportRequest}. The answer is {@link
+   * SqlReply.Result}.
    *
-   * @param vouchers of f+1 replicas that they have done these steps, by replica: signatures over
-   *     {@link SqlVoucher#statement}. Needed only for steps that may take long or carry rows
-   * @param written rows that take the place of steps, by the index of their claim
+   * @param raisedBy 0 for the present positions of all
    */
-  record Commit(
-      long transaction,
-      List<Claim> claims,
-      Map<Integer, byte[]> vouchers,
-      Map<Integer, WrittenRows> written)
-      implements SqlCommand {
-    /** Without written rows. */
-    public Commit(long transaction, List<Claim> claims, Map<Integer, byte[]> vouchers) {
-      this(transaction, claims, vouchers, Map.of());
-    }
-
-    public Commit {
-      claims = List.copyOf(claims);
-      vouchers = Map.copyOf(vouchers);
-      written = Map.copyOf(written);
-    }
-  }
-
-  /**
-   * A step and what the client saw of it.
-   *
-   * @param hash {@link ResultHash} of the result
-   */
-  record Claim(SqlStep step, byte[] hash) {}
-
-  /** Ends a transaction without effect. */
-  record Rollback(long transaction) implements SqlCommand {}
-
-  /** A transaction of one step that is executed where it is ordered, by all replicas. */
-  record ExecuteNow(String schema, SqlStep step) implements SqlCommand {}
+  record ListSequences(int raisedBy) implements SqlCommand {}
 
   /** Takes values of a sequence or an identity column out of circulation. */
   record Reserve(String source, int count) implements SqlCommand {}
-
-  /** Asks for another master than that of an epoch. */
-  record Suspect(long epoch) implements SqlCommand {}
 
   /** Fixes the snapshot of a transaction that only reads. Usually not ordered. */
   record BeginRead(long transaction, String schema) implements SqlCommand {}
@@ -116,45 +78,9 @@ public sealed interface SqlCommand {
    * Asks whether a snapshot shows all that the earlier holders of an advisory lock have committed.
    * The answer is {@link SqlReply.Done}, or {@link SqlFailure#conflict}.
    *
-   * @param transaction whose snapshot is meant, if it is open in the order
-   * @param version else the {@link SqlReply.ReadBegun#version} of a read-only transaction, or -1
+   * @param version of the snapshot
    */
-  record CheckLock(long key, long transaction, long version) implements SqlCommand {}
-
-  /**
-   * Something is done with the lease that gives one transaction the whole database.
-   *
-   * @param transaction that holds it
-   * @param index of a step in the transaction, or of a savepoint, which count from 1
-   */
-  record Lease(Action action, long transaction, int index, byte[] bytes) implements SqlCommand {
-    /** What is done. */
-    public enum Action {
-      /**
-       * Ends all transactions. If the holder's was open, the lease has its time and seed. The bytes
-       * may give them.
-       */
-      TAKE,
-      /** Shows that the holder is alive. The answer is {@link SqlReply.Deferred} if others wait. */
-      KEEP,
-      /** The bytes begin the command of the next {@link #RUN}. */
-      PART,
-      /** The bytes are a command, which is executed within the lease. */
-      RUN,
-      SAVEPOINT,
-      RELEASE,
-      ROLL_BACK_TO,
-      COMMIT,
-      ROLL_BACK,
-      /** Rolls back, and keeps what the holder needs to repeat its steps. */
-      YIELD
-    }
-
-    /** For an action without bytes. */
-    public Lease(Action action, long transaction, int index) {
-      this(action, transaction, index, new byte[0]);
-    }
-  }
+  record CheckLock(long key, long version) implements SqlCommand {}
 
   /**
    * Names a point of the order for a transaction, and changes no state. The answer is {@link
@@ -173,8 +99,10 @@ public sealed interface SqlCommand {
    * Commits the effects of a transaction. The answer is {@link SqlReply.Committed}, or a failure.
    *
    * @param tables all that it has used, if it is serializable
+   * @param defines whether it changes the schema, which needs a right of its own
    */
-  record Publish(Certificate certificate, List<String> tables) implements SqlCommand {
+  record Publish(Certificate certificate, List<String> tables, boolean defines)
+      implements SqlCommand {
     public Publish {
       tables = List.copyOf(tables);
     }
@@ -186,8 +114,10 @@ public sealed interface SqlCommand {
    * all parts must be sent again.
    *
    * @param total the number of bytes in all parts
+   * @param defines as in the whole
    */
-  record Part(long transaction, int offset, int total, byte[] bytes) implements SqlCommand {}
+  record Part(long transaction, int offset, int total, byte[] bytes, boolean defines)
+      implements SqlCommand {}
 
   /** Asks for a committee without this replica. The answer is {@link SqlReply.Done}. */
   record Replace(int replica) implements SqlCommand {}
@@ -199,7 +129,7 @@ public sealed interface SqlCommand {
    * Records the locale of all databases, unless the group has one. As a question it is answered
    * with {@link SqlReply.Done} if it has.
    *
-   * @param signatures by replica, over {@link SqlVoucher#locale}
+   * @param signatures by replica, over {@link #statement}
    */
   record RecordLocale(byte[] digest, Map<Integer, byte[]> signatures) implements SqlCommand {
     /**
@@ -210,6 +140,15 @@ public sealed interface SqlCommand {
 
     public RecordLocale {
       signatures = Map.copyOf(signatures);
+    }
+
+    /** What a replica signs to say that its database's locale has this digest. */
+    public static byte[] statement(byte[] cluster, byte[] digest) {
+      return new ByteWriter()
+          .text("LOCKSTEP-SQL-LOCALE")
+          .bytes(cluster)
+          .bytes(digest)
+          .toByteArray();
     }
   }
 
@@ -239,22 +178,10 @@ public sealed interface SqlCommand {
     }
   }
 
-  /** Within a lease, asks what it has drawn. The answer is {@link SqlReply.HasDrawn}. */
-  record AskDrawn() implements SqlCommand {}
-
   /** Its bytes. */
   default byte[] encode() {
     ByteWriter out = new ByteWriter().u8(FORMAT);
-    if (this instanceof Begin begin) {
-      out.u8(0).i64(begin.transaction).text(begin.schema);
-    } else if (this instanceof Commit commit) {
-      out.u8(commit.written.isEmpty() ? 1 : 32).i64(commit.transaction);
-      Claims.write(out, commit.claims);
-      writeSignatures(out, commit.vouchers);
-      if (!commit.written.isEmpty()) {
-        CheckedCodec.write(out, commit.written);
-      }
-    } else if (this instanceof RecordLocale locale) {
+    if (this instanceof RecordLocale locale) {
       writeSignatures(out.u8(33).bytes(locale.digest), locale.signatures);
     } else if (this instanceof Migrate migrate) {
       writeSignatures(out.u8(34).bytes(migrate.locale.digest), migrate.locale.signatures);
@@ -263,36 +190,33 @@ public sealed interface SqlCommand {
           MessageCodec.writeList(out.text(name), statements, ByteWriter::text));
     } else if (this instanceof MoveSequences move) {
       SequenceMove.write(out.u8(47), move.moves);
-    } else if (this instanceof AskDrawn) {
-      out.u8(48);
+
     } else if (this instanceof Pin pin) {
       out.u8(41).i64(pin.transaction).i32(pin.attempt);
     } else if (this instanceof Publish publish) {
       publish.certificate.write(out.u8(42));
       MessageCodec.writeList(out, publish.tables, ByteWriter::text);
+      out.flag(publish.defines);
     } else if (this instanceof Part part) {
-      out.u8(45).i64(part.transaction).i32(part.offset).i32(part.total).bytes(part.bytes);
+      out.u8(45)
+          .i64(part.transaction)
+          .i32(part.offset)
+          .i32(part.total)
+          .bytes(part.bytes)
+          .flag(part.defines);
     } else if (this instanceof Replace replace) {
       out.u8(43).i32(replace.replica);
     } else if (this instanceof SharedLock shared) {
       out.u8(44).u8(shared.lock.action.ordinal()).i64(shared.lock.key).i64(shared.lock.holder);
 
-    } else if (this instanceof Lease lease) {
-      out.u8(39)
-          .u8(lease.action.ordinal())
-          .i64(lease.transaction)
-          .i32(lease.index)
-          .bytes(lease.bytes);
     } else if (this instanceof CheckLock check) {
-      out.u8(36).i64(check.key).i64(check.transaction).i64(check.version);
-    } else if (this instanceof Rollback rollback) {
-      out.u8(2).i64(rollback.transaction);
-    } else if (this instanceof ExecuteNow execute) {
-      MessageCodec.writeStep(out.u8(3).text(execute.schema), execute.step);
+      out.u8(36).i64(check.key).i64(check.version);
+
+    } else if (this instanceof ListSequences list) {
+      out.u8(3).i32(list.raisedBy);
     } else if (this instanceof Reserve reserve) {
       out.u8(4).text(reserve.source).i32(reserve.count);
-    } else if (this instanceof Suspect suspect) {
-      out.u8(5).i64(suspect.epoch);
+
     } else if (this instanceof BeginRead begin) {
       out.u8(6).i64(begin.transaction).text(begin.schema);
     } else if (this instanceof Properties) {
@@ -328,35 +252,29 @@ public sealed interface SqlCommand {
     int kind = in.u8();
     SqlCommand command =
         switch (kind) {
-          case 0 -> new Begin(in.i64(), MessageCodec.name(in));
-          case 1 -> new Commit(in.i64(), Claims.read(in), signatures(in));
-          case 2 -> new Rollback(in.i64());
-          case 3 -> new ExecuteNow(MessageCodec.name(in), MessageCodec.readStep(in));
+          case 3 -> new ListSequences(in.i32());
           case 4 -> new Reserve(MessageCodec.name(in), in.i32());
-          case 5 -> new Suspect(in.i64());
+
           case 6 -> new BeginRead(in.i64(), MessageCodec.name(in));
           case 7 -> new Properties();
           case 8 -> new Verify();
           case 9 -> new Repair(in.i64(), in.string(MessageCodec.SQL_BYTES_MAX), signatures(in));
           case 10 -> new Lock(action(Lock.Action.values(), in.u8()), in.i64(), in.i64());
-          case 32 ->
-              new Commit(in.i64(), Claims.read(in), signatures(in), CheckedCodec.readWritten(in));
+
           case 33 -> locale(in);
           case 34 -> new Migrate(locale(in), replacements(in));
-          case 36 -> new CheckLock(in.i64(), in.i64(), in.i64());
-          case 39 ->
-              new Lease(
-                  action(Lease.Action.values(), in.u8()),
-                  in.i64(),
-                  in.i32(),
-                  in.bytes(Integer.MAX_VALUE));
+          case 36 -> new CheckLock(in.i64(), in.i64());
+
           case 47 -> new MoveSequences(SequenceMove.read(in));
-          case 48 -> new AskDrawn();
+
           case 41 -> new Pin(in.i64(), in.i32());
           case 42 ->
-              new Publish(Certificate.read(in), MessageCodec.readList(in, 4, MessageCodec::name));
+              new Publish(
+                  Certificate.read(in),
+                  MessageCodec.readList(in, 4, MessageCodec::name),
+                  in.flag());
           case 43 -> new Replace(in.i32());
-          case 45 -> new Part(in.i64(), in.i32(), in.i32(), in.bytes(Integer.MAX_VALUE));
+          case 45 -> new Part(in.i64(), in.i32(), in.i32(), in.bytes(Integer.MAX_VALUE), in.flag());
           case 44 ->
               new SharedLock(new Lock(action(Lock.Action.values(), in.u8()), in.i64(), in.i64()));
           default -> throw ValueCodec.malformed("There is no command " + kind);
@@ -393,88 +311,5 @@ public sealed interface SqlCommand {
       signatures.put(in.i32(), in.bytes(256));
     }
     return signatures;
-  }
-
-  /** Claims as bytes: texts of statements come once each, since transactions repeat them. */
-  final class Claims {
-    private static final int SAVEPOINT = -1;
-    private static final int USE_SCHEMA = -2;
-    private static final int BATCH = -3;
-
-    /** Stands before the step that it wraps. */
-    private static final int CHECKED = -4;
-
-    private Claims() {}
-
-    private static void write(ByteWriter out, List<Claim> claims) {
-      Map<String, Integer> texts = new LinkedHashMap<>();
-      for (Claim claim : claims) {
-        if (unwrapped(claim.step) instanceof SqlStep.Execute execute) {
-          texts.putIfAbsent(execute.statement().sql(), texts.size());
-        }
-      }
-      MessageCodec.writeList(out, List.copyOf(texts.keySet()), ByteWriter::text);
-      out.i32(claims.size());
-      for (Claim claim : claims) {
-        SqlStep step = unwrapped(claim.step);
-        if (claim.step instanceof SqlStep.Checked) {
-          out.i32(CHECKED);
-        }
-        if (step instanceof SqlStep.Execute execute) {
-          out.i32(texts.get(execute.statement().sql()));
-          MessageCodec.writeRest(out, execute.statement());
-          MessageCodec.writeIds(out, execute.ids());
-        } else if (claim.step instanceof SqlStep.Savepoint savepoint) {
-          out.i32(SAVEPOINT);
-          MessageCodec.writeSavepoint(out, savepoint);
-        } else if (claim.step instanceof SqlStep.UseSchema use) {
-          out.i32(USE_SCHEMA).text(use.schema());
-        } else if (step instanceof SqlStep.Batch batch) {
-          MessageCodec.writeBatch(out.i32(BATCH), batch);
-        } else {
-          throw new IllegalArgumentException("no step of a transaction: " + claim.step);
-        }
-        if (claim.step instanceof SqlStep.Checked checked) {
-          CheckedCodec.writeRest(out, checked);
-        }
-        out.bytes(claim.hash);
-      }
-    }
-
-    private static SqlStep unwrapped(SqlStep step) {
-      return step instanceof SqlStep.Checked checked ? checked.step() : step;
-    }
-
-    private static List<Claim> read(ByteReader in) throws RefusedException {
-      List<String> texts =
-          MessageCodec.readList(in, 4, from -> from.string(MessageCodec.SQL_BYTES_MAX));
-      int count = in.count(8);
-      List<Claim> claims = new ArrayList<>(count);
-      for (int i = 0; i < count; i++) {
-        int text = in.i32();
-        boolean checked = text == CHECKED;
-        text = checked ? in.i32() : text;
-        SqlStep step;
-        if (text == SAVEPOINT) {
-          step = MessageCodec.readSavepoint(in, in.u8());
-        } else if (text == USE_SCHEMA) {
-          step = new SqlStep.UseSchema(MessageCodec.name(in));
-        } else if (text == BATCH) {
-          step = MessageCodec.readBatch(in);
-        } else if (text >= 0 && text < texts.size()) {
-          SqlStatement statement = MessageCodec.readRest(in, texts.get(text));
-          step = new SqlStep.Execute(statement, MessageCodec.readIds(in));
-        } else {
-          throw ValueCodec.malformed("A step names a statement that is not there");
-        }
-        step = checked ? CheckedCodec.readRest(in, step) : step;
-        byte[] hash = in.bytes(ResultHash.BYTES);
-        if (hash.length != ResultHash.BYTES) {
-          throw ValueCodec.malformed("A hash has another length");
-        }
-        claims.add(new Claim(step, hash));
-      }
-      return claims;
-    }
   }
 }

@@ -16,21 +16,7 @@ public record SqlFailure(String sqlState, int vendorCode, String message) {
    */
   public static final int ENDED_BY_GROUP = 40_999;
 
-  /**
-   * With SQLState 40001: the group does not do it before enough replicas have said that they could.
-   */
-  public static final int UNTRIED = 40_998;
-
   private static final int CONFLICT = 40_997;
-
-  /** With SQLState 40001: another transaction has the {@link SqlCommand.Lease}. */
-  public static final int LEASED = 40_996;
-
-  /** With SQLState 40001: the {@link SqlCommand.Lease} has ended, and what it did is undone. */
-  public static final int LEASE_LOST = 40_995;
-
-  /** With SQLState 54000: one command cannot hold it, though a {@link SqlCommand.Lease} may. */
-  public static final int TOO_LARGE = 54_999;
 
   /** Of a transaction that another one has overtaken which changed the same. */
   public static SqlFailure conflict() {
@@ -43,19 +29,14 @@ public record SqlFailure(String sqlState, int vendorCode, String message) {
     return sqlState.equals("40001") && vendorCode == CONFLICT;
   }
 
-  /** Of a transaction that {@link SqlCommand.Commit#vouchers} are needed for. */
-  public static SqlFailure untried() {
-    return new SqlFailure(
-        "40001",
-        UNTRIED,
-        "the statement may take long, and no replicas vouch for it; try it first");
-  }
-
   /** The SQLState of a statement for which a replica has too little memory; others may have it. */
   public static final String OUT_OF_MEMORY = "53200";
 
   /** The SQLState of a statement that only a committee can run. */
   public static final String NEEDS_COMMITTEE = "0A005";
+
+  /** The SQLState of a statement with auto-commit that leaves more statements to its session. */
+  public static final String NEEDS_TRANSACTION = "0A006";
 
   /** Whether the transaction may come to the same if its steps are done again. */
   public boolean isEndedByGroup() {

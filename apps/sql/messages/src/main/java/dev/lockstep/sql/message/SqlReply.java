@@ -11,16 +11,8 @@ import java.util.TreeMap;
 
 /** What the group answers to a {@link SqlCommand}. */
 public sealed interface SqlReply {
-  /**
-   * A transaction has its snapshot.
-   *
-   * @param timestampMicros the group's time there, which is what {@code CURRENT_TIMESTAMP} says
-   * @param master replica to send the steps to
-   * @param epoch number of the mastership
-   */
-  record Begun(long timestampMicros, int master, long epoch) implements SqlReply {}
 
-  /** No transaction begins just now, because the group prepares a checkpoint: ask again soon. */
+  /** There is no room for a {@link SqlCommand.Part} just now: begin again soon. */
   record Deferred() implements SqlReply {}
 
   /** The transaction is committed, and is the one with this number. */
@@ -34,14 +26,11 @@ public sealed interface SqlReply {
     }
   }
 
-  /** What the step of {@link SqlCommand.ExecuteNow} came to. */
+  /** The rows of {@link SqlCommand.ListSequences}. */
   record Result(StepResult result) implements SqlReply {}
 
   /** The first of the values that were reserved, and what the next one is greater by. */
   record Reserved(long first, long increment) implements SqlReply {}
-
-  /** Who the master is now. */
-  record Master(int master, long epoch) implements SqlReply {}
 
   /** A transaction that only reads has its snapshot, behind this many committed ones. */
   record ReadBegun(long version) implements SqlReply {}
@@ -62,9 +51,6 @@ public sealed interface SqlReply {
   /** Where a {@link SqlCommand.Pin} was ordered. */
   record Pinned(Standing standing) implements SqlReply {}
 
-  /** What a lease has drawn. Its last sequence is empty if that is not known. */
-  record HasDrawn(Drawn drawn) implements SqlReply {}
-
   /** It is done. */
   record Done() implements SqlReply {}
 
@@ -74,9 +60,7 @@ public sealed interface SqlReply {
   /** Its bytes. */
   default byte[] encode() {
     ByteWriter out = new ByteWriter().u8(SqlCommand.FORMAT);
-    if (this instanceof Begun begun) {
-      out.u8(0).i64(begun.timestampMicros).i32(begun.master).i64(begun.epoch);
-    } else if (this instanceof Deferred) {
+    if (this instanceof Deferred) {
       out.u8(1);
     } else if (this instanceof Committed committed) {
       out.u8(2).i64(committed.version);
@@ -86,8 +70,7 @@ public sealed interface SqlReply {
       MessageCodec.writeStepResult(out.u8(4), result.result);
     } else if (this instanceof Reserved reserved) {
       out.u8(5).i64(reserved.first).i64(reserved.increment);
-    } else if (this instanceof Master master) {
-      out.u8(6).i32(master.master).i64(master.epoch);
+
     } else if (this instanceof ReadBegun begun) {
       out.u8(7).i64(begun.version);
     } else if (this instanceof PropertiesAre properties) {
@@ -99,8 +82,7 @@ public sealed interface SqlReply {
       out.u8(9).i64(verifying.position);
     } else if (this instanceof Pinned pinned) {
       pinned.standing.write(out.u8(12));
-    } else if (this instanceof HasDrawn has) {
-      has.drawn.write(out.u8(13));
+
     } else if (this instanceof Broken broken) {
       out.u8(11).i32(broken.replica);
     } else {
@@ -122,20 +104,19 @@ public sealed interface SqlReply {
     int kind = in.u8();
     SqlReply reply =
         switch (kind) {
-          case 0 -> new Begun(in.i64(), in.i32(), in.i64());
           case 1 -> new Deferred();
           case 2 -> new Committed(in.i64());
           case 3 -> new Failed(MessageCodec.readFailure(in));
           case 4 -> new Result(MessageCodec.readStepResult(in));
           case 5 -> new Reserved(in.i64(), in.i64());
-          case 6 -> new Master(in.i32(), in.i64());
+
           case 7 -> new ReadBegun(in.i64());
           case 8 -> new PropertiesAre(properties(in));
           case 9 -> new Verifying(in.i64());
           case 10 -> new Done();
           case 11 -> new Broken(in.i32());
           case 12 -> new Pinned(Standing.read(in));
-          case 13 -> new HasDrawn(Drawn.read(in));
+
           default -> throw ValueCodec.malformed("There is no reply " + kind);
         };
     in.end();

@@ -41,11 +41,6 @@ public sealed interface SqlStep {
    */
   record Checked(SqlStep step, long clockMicros, int rowBytesMax, List<DrawnRange> ranges)
       implements SqlStep {
-    /**
-     * The clock of a read that belongs to a longer transaction. It fails with 25006 if it needs a
-     * time.
-     */
-    public static final long NO_CLOCK = Long.MIN_VALUE;
 
     public Checked {
       if (!(step instanceof Execute || step instanceof Batch)) {
@@ -102,7 +97,7 @@ public sealed interface SqlStep {
     }
   }
 
-  /** A question about a statement; not part of a transaction. */
+  /** A question about a statement. */
   record Describe(String sql) implements SqlStep {
     public Describe {
       Objects.requireNonNull(sql, "sql");

@@ -7,6 +7,9 @@ import java.util.TreeMap;
 
 /** What a step came to. */
 public sealed interface StepResult {
+  /** Of a step that changes no row and returns none. */
+  StepResult NOTHING_DONE = new Done(SqlResult.ofCount(0), Ordering.NONE);
+
   /** It was done. */
   record Done(SqlResult result, Ordering ordering) implements StepResult {
     public Done {
@@ -64,17 +67,9 @@ public sealed interface StepResult {
    * What a {@link SqlStep.Checked} came to that changes something.
    *
    * @param result what the application sees
-   * @param digest of the rows that it wrote
-   * @param rows those rows, encoded; empty with {@link Carry#NEVER}
+   * @param rows its effect, encoded
    */
-  record Wrote(StepResult result, byte[] digest, Carry carry, byte[] rows) implements StepResult {
-    /** Whether the commit carries the rows. */
-    public enum Carry {
-      NEVER,
-      IF_ROOM,
-      ALWAYS
-    }
-  }
+  record Wrote(StepResult result, byte[] rows) implements StepResult {}
 
   /** What the application sees of it. */
   default StepResult visible() {

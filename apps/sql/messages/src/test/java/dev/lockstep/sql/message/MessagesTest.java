@@ -68,23 +68,10 @@ class MessagesTest {
   private static List<byte[]> commands() {
     List<SqlCommand> commands =
         List.of(
-            new SqlCommand.Begin(1, "s"),
-            new SqlCommand.Commit(
-                2,
-                List.of(
-                    new SqlCommand.Claim(STEP, new byte[32]),
-                    new SqlCommand.Claim(SAVEPOINT, new byte[32]),
-                    new SqlCommand.Claim(new SqlStep.UseSchema("s"), new byte[32]),
-                    new SqlCommand.Claim(BATCH, new byte[32]),
-                    new SqlCommand.Claim(STEP, new byte[32])),
-                Map.of(0, new byte[64], 2, new byte[64])),
-            new SqlCommand.Rollback(3),
-            new SqlCommand.ExecuteNow("", STEP),
-            new SqlCommand.ExecuteNow("", BATCH),
-            new SqlCommand.ExecuteNow("s", SAVEPOINT),
-            new SqlCommand.ExecuteNow("s", new SqlStep.UseSchema("s")),
+            new SqlCommand.CheckLock(1, 2),
+            new SqlCommand.ListSequences(3),
+            new SqlCommand.Part(1, 2, 3, new byte[4], true),
             new SqlCommand.Reserve("x", 4),
-            new SqlCommand.Suspect(5),
             new SqlCommand.Lock(SqlCommand.Lock.Action.KEEP, -1, 2),
             new SqlCommand.BeginRead(6, ""),
             new SqlCommand.Properties(),
@@ -96,7 +83,6 @@ class MessagesTest {
   private static List<byte[]> replies() {
     List<SqlReply> replies =
         List.of(
-            new SqlReply.Begun(1, 2, 3),
             new SqlReply.Deferred(),
             new SqlReply.Committed(4),
             new SqlReply.Failed(new SqlFailure("40001", 5, "why")),
@@ -113,7 +99,8 @@ class MessagesTest {
                     new SqlDescription(
                         null, List.of(new SqlDescription.Parameter(4, "INTEGER", "x", 1, 2, 3))))),
             new SqlReply.Reserved(6, 7),
-            new SqlReply.Master(1, 8),
+            new SqlReply.Result(
+                new StepResult.Wrote(new StepResult.Failed("23505", "twice"), new byte[3])),
             new SqlReply.ReadBegun(9),
             new SqlReply.PropertiesAre(Map.of("a", true, "b", 1, "c", "x")),
             new SqlReply.Verifying(10),
@@ -125,16 +112,16 @@ class MessagesTest {
   private static List<byte[]> sessionMessages() {
     List<SessionMessage> messages =
         List.of(
-            new SessionMessage.Operation(1, 2, 3, true, STEP),
-            new SessionMessage.Operation(1, 2, 3, false, new SqlStep.Describe("SELECT 1")),
-            new SessionMessage.Confirm(4, 5, 6),
+            new SessionMessage.Operation(1, 2, 3, STEP),
+            new SessionMessage.Operation(1, 2, 3, new SqlStep.Describe("SELECT 1")),
+            new SessionMessage.Operation(1, 2, 3, BATCH),
+            new SessionMessage.Operation(1, 2, 3, SAVEPOINT),
+            new SessionMessage.Operation(1, 2, 3, new SqlStep.UseSchema("s")),
             new SessionMessage.Cancel(7),
             new SessionMessage.End(8),
             new SessionMessage.Answer(
                 9, 1, 2, 3, new StepResult.Done(SqlResult.ofCount(4), Ordering.NONE)),
-            new SessionMessage.Digest(10, "report", new byte[64]),
-            new SessionMessage.Vouch(11, 1, 2),
-            new SessionMessage.Voucher(12, 3, new byte[32], new byte[64]));
+            new SessionMessage.Digest(10, "report", new byte[64]));
     return messages.stream().map(SessionMessage::encode).toList();
   }
 

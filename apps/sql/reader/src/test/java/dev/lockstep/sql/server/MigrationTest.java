@@ -5,10 +5,24 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Snapshot;
+import dev.lockstep.services.command.ByteWriter;
+import dev.lockstep.sql.message.Call;
+import dev.lockstep.sql.message.Certificate;
+import dev.lockstep.sql.message.CommitteeMessage.Header;
+import dev.lockstep.sql.message.CommitteeMessage.Position;
+import dev.lockstep.sql.message.CommitteeMessage.Reply;
+import dev.lockstep.sql.message.CommitteeMessage.Request;
+import dev.lockstep.sql.message.CommitteeMessage.Run;
+import dev.lockstep.sql.message.CommitteeMessage.Turn;
+import dev.lockstep.sql.message.Drawn;
+import dev.lockstep.sql.message.DrawnId;
+import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
+import dev.lockstep.sql.message.StepBytes;
+import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.reader.Release6Reader;
 import dev.lockstep.sql.server.engine.DatabaseLocale;
 import dev.lockstep.sql.server.engine.Engine;
@@ -19,6 +33,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -29,6 +44,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -56,7 +72,9 @@ class MigrationTest {
   private PostgresEngine engine;
   private SqlService service;
   private Migration migration;
+
   private long position;
+  private long transactions;
 
   private void start(boolean wasH2) throws Exception {
     assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
@@ -121,14 +139,13 @@ class MigrationTest {
             0));
   }
 
-  /** Commands of release 0.6 differ from today's in their first byte. */
+  /** Orders each as release 0.6 did with auto-commit. */
   private void earlier(String... statements) throws Exception {
     for (String sql : statements) {
-      byte[] command =
-          new SqlCommand.ExecuteNow("", new SqlStep.Execute(SqlStatement.of(sql), List.of()))
-              .encode();
-      command[0] = 0x51;
-      byte[] reply = order(command);
+      byte[] head = new ByteWriter().u8(0x51).u8(3).text("").toByteArray();
+      byte[] step = StepBytes.of(new SqlStep.Execute(SqlStatement.of(sql), List.of()));
+      byte[] reply =
+          order(ByteBuffer.allocate(head.length + step.length).put(head).put(step).array());
       reply[0] = SqlCommand.FORMAT;
       assertDone(sql, SqlReply.decode(reply));
     }
@@ -181,17 +198,63 @@ class MigrationTest {
     return bytes.toByteArray();
   }
 
+  /** Runs a change on the migrated database, and commits it as if two replicas had. */
   private SqlReply run(String sql) throws Exception {
-    return SqlReply.decode(
-        order(
-            new SqlCommand.ExecuteNow(
-                    "",
-                    new SqlStep.Checked(
-                        new SqlStep.Execute(SqlStatement.of(sql), List.of()),
-                        0,
-                        1 << 20,
-                        List.of()))
-                .encode()));
+    List<DrawnId> ids = new ArrayList<>();
+    long transaction = ++transactions;
+    Reply reply = lead(transaction, sql, ids);
+    if (reply.result() instanceof StepResult.NeedsIds needs) {
+      for (String source : needs.sources()) {
+        ids.add(
+            new DrawnId(
+                source,
+                ((SqlReply.Reserved)
+                        SqlReply.decode(order(new SqlCommand.Reserve(source, 1).encode())))
+                    .first()));
+      }
+      reply = lead(transaction, sql, ids);
+    }
+    if (reply.result() instanceof StepResult.Wrote wrote) {
+      Certificate certificate =
+          new Certificate(
+              transaction,
+              Certificate.start(),
+              List.of(wrote.rows()),
+              Map.of(0, reply.endorsement(), 1, reply.endorsement()));
+      assertThat(
+              SqlReply.decode(
+                  order(new SqlCommand.Publish(certificate, List.of(), false).encode())))
+          .isInstanceOf(SqlReply.Committed.class);
+    }
+    return new SqlReply.Result(reply.result());
+  }
+
+  private Reply lead(long transaction, String sql, List<DrawnId> ids) {
+    SqlStep step =
+        new SqlStep.Checked(new SqlStep.Execute(SqlStatement.of(sql), ids), 0, 1 << 20, List.of());
+    Request request =
+        new Request(
+            new Header(
+                transaction,
+                Isolation.READ_COMMITTED,
+                false,
+                true,
+                Header.NO_SNAPSHOT,
+                1_700_000_000_000_000L,
+                0,
+                0),
+            1 + ids.size(),
+            new Position(0, Certificate.start(), List.of()),
+            new Run(
+                Turn.LEAD, 0, new byte[0], new Call("", step, 0, true, 0, Map.of(), Drawn.NONE)));
+    WorkspaceOwner owner = new WorkspaceOwner();
+    owner.heard();
+    CompletableFuture<Reply> reply = new CompletableFuture<>();
+    service
+        .speculation()
+        .workspaces()
+        .request(new UUID(1, 2), owner, new WorkspaceTask(request, 100, false, reply::complete));
+    return reply.join();
   }
 
   /** Runs a statement beside the order, and undoes it. */
@@ -322,7 +385,8 @@ class MigrationTest {
         "create view logs as select log(id, 2) l from place",
         "insert into place values (1, 'SRID=4326;POINT (1 2)')",
         "insert into odd values ('2020-01-01 10:00:00.123456789', char(55296), char(0))");
-    assertThat(run("select 1")).isEqualTo(Migration.PENDING);
+    assertThat(SqlReply.decode(order(new SqlCommand.Verify().encode())))
+        .isEqualTo(Migration.PENDING);
     assertThat(refusal(Map.of("view public.typo", List.of())))
         .contains(
             "table public.place: ",

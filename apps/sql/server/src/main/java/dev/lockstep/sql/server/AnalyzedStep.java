@@ -66,6 +66,13 @@ record AnalyzedStep(List<SqlStatement> statements, List<Analysis> analyses, bool
         : "";
   }
 
+  /** The sequence of each value that it draws, if it {@link #isCounted}. */
+  List<String> drawnSequences() {
+    return analyses.stream()
+        .flatMap(each -> Objects.requireNonNull(each.numbered()).ids().stream())
+        .toList();
+  }
+
   /** Whether all that it draws can be passed as parameters. */
   boolean isCounted() {
     return !has(Trait.SETS_SEQUENCE, Trait.READS_SEQUENCE, Trait.RECALLS)
@@ -76,17 +83,17 @@ record AnalyzedStep(List<SqlStatement> statements, List<Analysis> analyses, bool
             <= IDS_MAX;
   }
 
-  /** Whether replicas must have executed it ahead of the order, with the same result. */
-  boolean needsVouchers() {
+  /**
+   * Whether its text does not bound its work, so that the engine had better plan for its values.
+   */
+  boolean mayTakeLong() {
     return mode() != Analysis.Mode.DIRECT
         || !analyses.stream().allMatch(each -> each.plain().limited());
   }
 
-  /**
-   * Whether it can fail on only one row, so that its error does not depend on the order of rows.
-   */
-  boolean failsAlike() {
-    return analyses.stream().allMatch(Analysis::listed);
+  /** Whether it is one statement that changes the schema. */
+  boolean defines() {
+    return !batch && analyses.getFirst().plain().kind() == StatementPolicy.Kind.DEFINE;
   }
 
   boolean writes() {

@@ -9,11 +9,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,10 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The database as it was at a moment without open transactions, and all commands since. This is
- * what checkpoints hold: who takes one up does the commands again, and so gets the snapshots of the
- * transactions that are open. The rows of now would not do, since a transaction that began before
- * must be executed on the rows of then.
+ * The database as it was at one moment, and all commands since. This is what checkpoints hold: who
+ * takes one up does the commands again.
  *
  * <p>The service's thread adds commands; checkpoint threads read.
  */
@@ -63,9 +56,6 @@ final class Base {
   private long logBytes;
   private long rows;
   private long outcomes;
-
-  /** Its rows, once they are not read from the transaction any more. */
-  private volatile FileChannel copyOrNull;
 
   // Guarded by this.
   private int readers;
@@ -127,11 +117,7 @@ final class Base {
         try {
           // One at a time: they share the connection.
           synchronized (transaction) {
-            if (copyOrNull == null) {
-              Dump.write(transaction, tables, out);
-            } else {
-              Channels.newInputStream(copyOrNull.position(0)).transferTo(out);
-            }
+            Dump.write(transaction, tables, out);
           }
         } catch (SQLException e) {
           throw new IOException("the database cannot be read: " + e.getMessage(), e);
@@ -148,41 +134,6 @@ final class Base {
         }
       }
     };
-  }
-
-  byte[] head() {
-    return head;
-  }
-
-  boolean isCopied() {
-    return copyOrNull != null;
-  }
-
-  /**
-   * Copies its rows to a temporary file, so that its tables can be locked and rewritten while
-   * checkpoints are made. Nobody reads it yet.
-   *
-   * @return its commands, which it forgets
-   */
-  List<Executed> copyAndRewind(Path folder) throws IOException, SQLException {
-    copyOrNull =
-        FileChannel.open(
-            Files.createTempFile(folder, "rows", ""),
-            StandardOpenOption.READ,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.DELETE_ON_CLOSE);
-    DataOutputStream out =
-        new DataOutputStream(
-            new BufferedOutputStream(Channels.newOutputStream(copyOrNull), 1 << 16));
-    Dump.write(transaction, tables, out);
-    out.flush();
-    transaction.rollback();
-    List<Executed> entries = List.copyOf(log);
-    log.clear();
-    logBytes = 0;
-    rows = 0;
-    outcomes = 0;
-    return entries;
   }
 
   static void writeLog(DataOutputStream out, List<Executed> entries) throws IOException {
@@ -238,13 +189,6 @@ final class Base {
       if (!closed) {
         transaction.rollback();
         closed = true;
-        try {
-          if (copyOrNull != null) {
-            copyOrNull.close();
-          }
-        } catch (IOException e) {
-          LOG.debug("a temporary file cannot be closed", e);
-        }
       }
     }
   }

@@ -15,27 +15,21 @@ final class Bases {
    */
   static final long ROWS_MAX = 100_000;
 
-  /** The same for its age, if any row was written. No transaction is rolled back for this. */
+  /** The same for its age, if any row was written. */
   static final long AGE_MICROS_MAX = 30_000_000;
 
-  /** How often new transactions are held back for an old base, if some are always open. */
-  static final long PAUSE_PERIOD_MICROS = 300_000_000;
-
   private final Database database;
-  private final OpenTransactions open;
+
   private final SqlSettings settings;
 
   /** Retired bases from which a checkpoint may still be written. */
   private final List<Base> earlier = new ArrayList<>();
 
   private Base current;
-  private boolean draining;
-  private boolean pausing;
-  private long drainUntilMicros;
 
-  Bases(Database database, OpenTransactions open, SqlSettings settings, ReplicatedState state) {
+  Bases(Database database, SqlSettings settings, ReplicatedState state) {
     this.database = database;
-    this.open = open;
+
     this.settings = settings;
     current = of(database, state);
   }
@@ -47,16 +41,12 @@ final class Bases {
             database.tables().stream()
                 .map(table -> database.workspaces().root(table.qualified()))
                 .collect(Collectors.toSet()));
-    return new Base(state.encode(), database.begin("", Engine.Patience.SHORT), database.tables());
+    return new Base(
+        state.encode(), database.begin("", Engine.Patience.UNLIMITED), database.tables());
   }
 
   Base current() {
     return current;
-  }
-
-  /** Whether no transaction may begin until the next base has. */
-  boolean isDraining() {
-    return draining || pausing;
   }
 
   /** Ends all bases, and waits until no checkpoint reads their tables any more. */
@@ -66,40 +56,26 @@ final class Bases {
     current.retireAndAwait();
   }
 
-  /** Begins the next one. No transaction is open, and the current one is retired. */
+  /** Begins the next one. The current one is retired. */
   void begin(ReplicatedState state) {
     current = of(database, state);
-    draining = false;
-    pausing = false;
+
     database.locks().begin(state.version);
   }
 
-  /** Begins the next one when much has happened, at a moment without open transactions. */
+  /** Begins the next one when much has happened. */
   void renewIfDue(ReplicatedState state, long nowMicros) {
-    if (state.grant != null) {
-      return;
-    }
     long rows = current.rows();
-    if (!draining && (current.logBytes() > settings.baseBytesMax() || rows > ROWS_MAX)) {
-      draining = true;
-      drainUntilMicros = nowMicros + settings.drainMicros();
-    }
-    long age = rows > 0 ? current.ageMicros(nowMicros) : 0;
-    boolean old = age > AGE_MICROS_MAX;
-    pausing = age >= PAUSE_PERIOD_MICROS && age % PAUSE_PERIOD_MICROS < settings.drainMicros();
-    // An end that is further off than a whole drain dates from before a correction of the time.
-    boolean isDrained =
-        draining
-            && (nowMicros >= drainUntilMicros
-                || drainUntilMicros - nowMicros > settings.drainMicros());
-    if (((draining || old) && open.isEmpty()) || isDrained) {
+    if (current.logBytes() > settings.baseBytesMax()
+        || rows > ROWS_MAX
+        || (rows > 0 && current.ageMicros(nowMicros) > AGE_MICROS_MAX)) {
       renew(state);
     }
   }
 
-  /** Rolls back the open transactions, and begins the next one. */
+  /** Retires the current one, and begins the next. */
   void renew(ReplicatedState state) {
-    open.interruptAll(state);
+
     current.retire();
     earlier.add(current);
     earlier.removeIf(Base::isClosed);

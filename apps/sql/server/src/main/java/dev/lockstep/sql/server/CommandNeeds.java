@@ -2,12 +2,9 @@ package dev.lockstep.sql.server;
 
 import dev.lockstep.api.Need;
 import dev.lockstep.services.command.RefusedException;
-import dev.lockstep.sql.message.ExportRequest;
 import dev.lockstep.sql.message.SqlCommand;
-import dev.lockstep.sql.server.determinism.Grammar;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The rights that commands need. The execution asks for none, because a checkpoint holds commands
@@ -25,38 +22,23 @@ final class CommandNeeds {
 
   private CommandNeeds() {}
 
-  /** The lease, if there is one, may hold the beginning of the command that this one carries. */
-  static List<Need> of(byte[] bytes, @Nullable SchemaLease lease) {
+  static List<Need> of(byte[] bytes) {
     try {
-      SqlCommand command = SqlCommand.decode(bytes);
-      if (command instanceof SqlCommand.Lease use
-          && use.action() == SqlCommand.Lease.Action.RUN
-          && lease != null) {
-        return of(SqlCommand.decode(lease.completedBy(use))).equals(DEFINING) ? DEFINING : WRITING;
-      }
-      return of(command);
+      return switch (SqlCommand.decode(bytes)) {
+        case SqlCommand.Properties _ -> List.of();
+        case SqlCommand.RecordLocale _, SqlCommand.Migrate _ -> DEFINING;
+        case SqlCommand.Publish publish when publish.defines() -> DEFINING;
+        case SqlCommand.Part part when part.defines() -> DEFINING;
+        case SqlCommand.ListSequences list when list.raisedBy() == 0 -> READING;
+        case SqlCommand.BeginRead _,
+            SqlCommand.Pin _,
+            SqlCommand.CheckLock _,
+            SqlCommand.Verify _ ->
+            READING;
+        default -> WRITING;
+      };
     } catch (RefusedException malformed) {
       return WRITING;
     }
-  }
-
-  private static List<Need> of(SqlCommand command) {
-    if (command instanceof SqlCommand.RecordLocale || command instanceof SqlCommand.Migrate) {
-      return DEFINING;
-    } else if (command instanceof SqlCommand.Properties) {
-      return List.of();
-    } else if (command instanceof SqlCommand.ExecuteNow now) {
-      if (now.step().statements().stream().anyMatch(each -> Grammar.isDefinition(each.sql()))) {
-        return DEFINING;
-      }
-      return ExportRequest.SEQUENCES.equals(Export.requestOf(now.step())) ? READING : WRITING;
-    }
-    return command instanceof SqlCommand.BeginRead
-            || command instanceof SqlCommand.Pin
-            || command instanceof SqlCommand.CheckLock
-            || command instanceof SqlCommand.Rollback
-            || command instanceof SqlCommand.Verify
-        ? READING
-        : WRITING;
   }
 }

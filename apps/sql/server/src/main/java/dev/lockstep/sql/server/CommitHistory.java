@@ -65,11 +65,11 @@ final class CommitHistory {
   /** By table, the version after the last serializable transaction that wrote it. */
   private final Map<String, Long> serialized = new TreeMap<>();
 
-  /** After the last definition or lease, which may have changed anything. */
-  private long redefined;
+  /** The same for any transaction. */
+  private final Map<String, Long> written = new TreeMap<>();
 
-  /** After the last commit of a certificate. */
-  private long published;
+  /** After the last definition. */
+  private long redefined;
 
   synchronized void add(Set<RowLock> held, long version, long tenure) {
     any = any.then(version, tenure);
@@ -80,20 +80,28 @@ final class CommitHistory {
     }
   }
 
-  /**
-   * @param tables those that it has written, if it was serializable
-   */
-  synchronized void addPublished(Set<String> tables, long version) {
-    published = version;
-    tables.forEach(table -> serialized.put(table, version));
+  synchronized void addWritten(Set<String> tables, boolean isSerializable, long version) {
+    for (String table : tables) {
+      written.put(table, version);
+      if (isSerializable) {
+        serialized.put(table, version);
+      }
+    }
+  }
+
+  synchronized boolean hasWrittenSince(Set<String> tables, long version) {
+    return tables.stream().anyMatch(table -> written.getOrDefault(table, 0L) > version);
+  }
+
+  /** Whether a commit since its version has changed what an effect rests on. */
+  synchronized boolean hasPassed(StatementEffect effect) {
+    return missesEarlierHolder(effect)
+        || hasWrittenSince(effect.steady(), effect.version())
+        || (effect.isExecuted() && hasDefinitionSince(effect.version()));
   }
 
   synchronized void addDefinition(long version) {
     redefined = version;
-  }
-
-  synchronized boolean hasPublishedSince(long version) {
-    return published > version;
   }
 
   synchronized boolean hasDefinitionSince(long version) {
@@ -106,7 +114,7 @@ final class CommitHistory {
   }
 
   /** See {@link StatementEffect#showsEarlierHolders}. */
-  synchronized boolean missesEarlierHolder(StatementEffect effect) {
+  private boolean missesEarlierHolder(StatementEffect effect) {
     if (!effect.showsEarlierHolders() || any.version <= effect.version()) {
       return false;
     }
@@ -153,6 +161,7 @@ final class CommitHistory {
     }
 
     serialized.keySet().retainAll(tables);
+    written.keySet().retainAll(tables);
   }
 
   /** Only right after {@link #condense}. */
@@ -166,9 +175,11 @@ final class CommitHistory {
                 .u8(each.getKey().mode().ordinal())
                 .i64(each.getValue()));
     any.write(out);
-    out.i32(serialized.size());
-    serialized.forEach((table, version) -> out.text(table).i64(version));
-    out.i64(redefined).i64(published);
+    for (Map<String, Long> tables : List.of(serialized, written)) {
+      out.i32(tables.size());
+      tables.forEach((table, version) -> out.text(table).i64(version));
+    }
+    out.i64(redefined);
   }
 
   synchronized void read(ByteReader in) throws RefusedException {
@@ -176,10 +187,11 @@ final class CommitHistory {
       locks.put(new RowLock(in.string(NAME_BYTES_MAX), in.i64(), in.constant(MODES)), in.i64());
     }
     any = Last.read(in);
-    for (int i = in.count(Long.BYTES); i > 0; i--) {
-      serialized.put(in.string(NAME_BYTES_MAX), in.i64());
+    for (Map<String, Long> tables : List.of(serialized, written)) {
+      for (int i = in.count(Long.BYTES); i > 0; i--) {
+        tables.put(in.string(NAME_BYTES_MAX), in.i64());
+      }
     }
     redefined = in.i64();
-    published = in.i64();
   }
 }

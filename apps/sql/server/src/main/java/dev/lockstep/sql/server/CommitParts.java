@@ -23,7 +23,7 @@ final class CommitParts {
   /** A commit has signatures and names beside its effects. */
   static final int COMMIT_BYTES_MAX = Certificate.BYTES_MAX + (1 << 20);
 
-  private static final long BYTES_MAX = 3L * COMMIT_BYTES_MAX;
+  private static final long BYTES_MAX = 2L * COMMIT_BYTES_MAX;
   private static final int COMMITS_MAX = 64;
   static final long SILENCE_MICROS = 30_000_000;
 
@@ -59,6 +59,11 @@ final class CommitParts {
     }
     partial.put(key, new Partial(part.total(), nowMicros, bytes));
     return new byte[0];
+  }
+
+  /** Whether the commit of a part awaits more. */
+  boolean has(UUID client, SqlCommand.Part part) {
+    return partial.containsKey(new TransactionKey(client, part.transaction()));
   }
 
   /** One client leaves room for the largest commit of another. */

@@ -11,16 +11,45 @@ import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.EngineTransaction;
+import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import dev.lockstep.sql.server.engine.PostgresWorkspaces;
 import dev.lockstep.sql.server.engine.Resolution;
 import dev.lockstep.sql.server.engine.TableInfo;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** An engine together with the plans of its statements. Safe for any number of threads. */
 final class Database implements Analyzer.Source {
+  /**
+   * Asks the engine about statements for a thread whose transaction may hold locks. Another session
+   * could wait for those without end.
+   */
+  static final ScopedValue<Asker> ASKER = ScopedValue.newInstance();
+
+  /** See {@link #ASKER}. */
+  interface Asker {
+    <T> T ask(String schema, PostgresWorkspace.Question<T> question) throws SQLException;
+  }
+
+  /** An analysis has met a lock or was cancelled, and says nothing of its statement. */
+  static final class Disturbed extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final SQLException failure;
+
+    Disturbed(SQLException failure) {
+      super(failure);
+      this.failure = failure;
+    }
+
+    SQLException failure() {
+      return failure;
+    }
+  }
+
   private final Engine engine;
   private volatile List<TableInfo> tables = List.of();
   private volatile Set<String> schemas = Set.of();
@@ -33,10 +62,24 @@ final class Database implements Analyzer.Source {
   private final RecentNotifications notifications = new RecentNotifications();
 
   /** Held while a statement uses the engine's sequences. */
-  private final ReentrantLock sequenceLock = new ReentrantLock(true);
+  private final ReentrantLock sequenceLock;
 
   Database(Engine engine) {
     this.engine = engine;
+    sequenceLock = new ReentrantLock(true);
+  }
+
+  /**
+   * The database as a transaction has it that changes the schema; see {@link
+   * PostgresWorkspace#fork}.
+   */
+  Database(Database origin, Engine fork) {
+    engine = fork;
+    sequenceLock = origin.sequenceLock;
+    tables = origin.tables;
+    schemas = origin.schemas;
+    analyzer = origin.analyzer;
+    state = origin.state;
   }
 
   Engine engine() {
@@ -70,12 +113,7 @@ final class Database implements Analyzer.Source {
   /** Empties the engine for a state. No transaction is open. */
   void clear(ReplicatedState next) throws SQLException {
     engine.clear();
-    returnTo(next);
-  }
-
-  /** The engine has rolled back to an earlier state. */
-  void returnTo(ReplicatedState earlier) {
-    state = earlier;
+    state = next;
     refresh();
   }
 
@@ -165,37 +203,46 @@ final class Database implements Analyzer.Source {
     }
   }
 
+  private <T> T ask(String schema, PostgresWorkspace.Question<T> question) throws SQLException {
+    try {
+      if (ASKER.isBound()) {
+        return ASKER.get().ask(schema, question);
+      }
+      EngineTransaction transaction =
+          begin(schema, Engine.Patience.LONG); // VACUUM may hold a table
+      try {
+        return question.ask(transaction);
+      } finally {
+        transaction.rollback();
+      }
+    } catch (SQLException e) {
+      // Analyses are cached and decide how logged statements are executed, so they must not depend
+      // on luck.
+      throw switch (engine.kindOf(e)) {
+        case STATEMENT -> e;
+        case FATAL -> throw new DatabaseBroken("a statement cannot be analyzed", e);
+        case CONFLICT, LOCKED, CANCELLED, EXHAUSTED -> throw new Disturbed(e);
+      };
+    }
+  }
+
   @Override
   public Resolution resolve(String schema, String sql, List<SqlParameter> parameters)
       throws RefusedSql {
-    EngineTransaction transaction = begin(schema, Engine.Patience.LONG); // VACUUM may hold a table
     try {
-      return transaction.control().resolve(sql, parameters);
+      return ask(schema, transaction -> transaction.control().resolve(sql, parameters));
     } catch (SQLException e) {
-      // The answer decides how a logged command is executed, so it must not depend on luck.
-      if (engine.kindOf(e) != Engine.FailureKind.STATEMENT) {
-        throw new DatabaseBroken("a statement cannot be resolved", e);
-      }
       throw Refusals.byEngine(e);
-    } finally {
-      transaction.rollback();
     }
   }
 
   @Override
   public List<SqlColumn> columnsOrNull(String schema, String sql) {
-    EngineTransaction transaction = begin(schema, Engine.Patience.LONG); // VACUUM may hold a table
     try {
-      var columns = transaction.describe(sql).columnsOrNull();
-      return columns == null ? List.of() : columns;
+      return Objects.requireNonNullElse(
+          ask(schema, transaction -> transaction.describe(sql)).columnsOrNull(), List.of());
     } catch (SQLException e) {
-      // Analyses are cached and decide how logged commands are executed, so all replicas must fail.
-      if (engine.kindOf(e) != Engine.FailureKind.STATEMENT) {
-        throw new DatabaseBroken("a statement cannot be described", e);
-      }
       return null;
-    } finally {
-      transaction.rollback();
     }
   }
 }

@@ -81,6 +81,7 @@ final class Dump {
             out.write(row);
           });
       out.writeInt(-1);
+      transaction.rewind(); // a definition may be waiting for the table
     }
   }
 
@@ -140,6 +141,7 @@ final class Dump {
       } catch (IOException e) {
         throw new IOException("cannot sort " + table.name() + " in a temporary file: " + e, e);
       }
+      transaction.rewind();
       report
           .append(table.schema())
           .append('.')

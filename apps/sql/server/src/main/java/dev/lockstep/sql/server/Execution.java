@@ -8,13 +8,11 @@ import dev.lockstep.sql.message.SqlRows;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.determinism.Analysis;
-import dev.lockstep.sql.server.determinism.Checksums;
 import dev.lockstep.sql.server.determinism.Locking;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.Trait;
-import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import dev.lockstep.sql.server.engine.RowLock;
@@ -48,7 +46,6 @@ final class Execution {
   private final Map<String, String> settings;
   private final String comment;
   private final Set<RowLock> locks = new HashSet<>();
-  private long checksum;
 
   Execution(
       Database database,
@@ -60,11 +57,6 @@ final class Execution {
     this.database = database;
     this.transaction = transaction;
     this.step = step;
-  }
-
-  /** Of the rows that {@link #numbered} wrote, where the statements return it. */
-  long checksum() {
-    return checksum;
   }
 
   /** The locks that {@link Locking} has found; without those of rows that were recorded. */
@@ -90,30 +82,20 @@ final class Execution {
                 || PLAIN_KEY.matcher(each.typeName()).matches());
   }
 
-  private void enter() throws SQLException {
+  /**
+   * Executes a query under its settings, outside a workspace. After a failure, the rollback
+   * restores them.
+   */
+  StepResult read() throws SQLException, RefusedSql {
     if (!settings.isEmpty()) {
       transaction.control().useSettings(settings);
     }
-    if (step.has(Trait.CODE)) {
-      transaction.control().planFunctionsFor(comment);
-    }
-  }
-
-  /**
-   * Rows are logged and checked under the fixed settings. After a failure, the rollback restores
-   * them.
-   */
-  private StepResult left(StepResult result) throws SQLException {
-    if (!settings.isEmpty() && result.failureOrNull() == null) {
+    List<StepResult> results = new ArrayList<>();
+    reported(null, "", results);
+    if (!settings.isEmpty()) {
       transaction.control().useSettings(Map.of());
     }
-    return result;
-  }
-
-  /** Executes the statements as they are; they draw from the engine's sequences. */
-  StepResult plain() throws SQLException {
-    enter();
-    return left(oneByOne(i -> execute(i, step.analyses().get(i).plain(), List.of())));
+    return step.batch() ? new StepResult.Batch(results) : results.getFirst();
   }
 
   /**
@@ -196,121 +178,13 @@ final class Execution {
     return split;
   }
 
-  /** Executes the statements with the values that were drawn for all of them. */
-  StepResult numbered(List<Long> ids) throws SQLException, RefusedSql {
-    List<List<Long>> split = split(ids);
-    enter();
-    StepResult together = step.batch() && !split.isEmpty() ? together(split) : null;
-    return left(together != null ? together : oneByOne(i -> numbered(i, split.get(i))));
-  }
-
-  private interface Single {
-    StepResult.Done execute(int index) throws SQLException, RefusedSql;
-  }
-
-  /** Throws only what is not the statements' own fault. */
-  private StepResult oneByOne(Single executor) throws SQLException {
-    List<StepResult> results = new ArrayList<>();
-    int keys = 0;
-    for (int i = 0; i < step.statements().size(); i++) {
-      try {
-        StepResult.Done done = executor.execute(i);
-        keys = checkBatch(done, keys);
-        results.add(done);
-        locks.addAll(step.analyses().get(i).locking().tables());
-      } catch (RefusedSql e) {
-        results.add(new StepResult.Failed(e.failure()));
-        break;
-      } catch (SQLException e) {
-        Engine.FailureKind kind = database.engine().kindOf(e);
-        if (kind != Engine.FailureKind.STATEMENT && kind != Engine.FailureKind.CONFLICT) {
-          throw e;
-        }
-        results.add(new StepResult.Failed(TransactionRun.failureOf(database, e)));
-        break;
-      }
-    }
-    return step.batch() ? new StepResult.Batch(results) : results.get(0);
-  }
-
-  private @Nullable StepResult together(List<List<Long>> ids) throws SQLException, RefusedSql {
-    Analysis first = step.analyses().get(0);
-    Plan plan = Objects.requireNonNull(first.numbered());
-    if (!first.listed() || first.checksumSql() == null) {
-      return null;
-    }
-    List<List<SqlParameter>> values = new ArrayList<>();
-    for (int i = 0; i < ids.size(); i++) {
-      SqlStatement each = step.statements().get(i);
-      if (!each.sql().equals(step.statements().get(0).sql())
-          || each.keys().wanted()
-          || each.parameters().size() != plan.given()) {
-        return null;
-      }
-      values.add(plan.bind(each.parameters(), ids.get(i)));
-    }
-    List<Object[]> returned = new ArrayList<>();
-    long[] counts =
-        transaction.sumTogetherOrNull(first.checksumSql() + comment, values, returned::add);
-    if (counts == null) {
-      return null;
-    }
-    locks.addAll(first.locking().tables());
-    locks.addAll(first.locking().unkeyed());
-    returned.forEach(row -> addKeys(first.locking(), row, 0));
-    checksum += counts[values.size()];
-    return new StepResult.Batch(
-        Arrays.stream(counts, 0, values.size()).<StepResult>mapToObj(Execution::counted).toList());
-  }
-
   private static StepResult.Done counted(long rows) {
     return new StepResult.Done(SqlResult.ofCount(rows), Ordering.NONE);
   }
 
-  private StepResult.Done numbered(int index, List<Long> ids) throws SQLException, RefusedSql {
-    Analysis analysis = step.analyses().get(index);
-    SqlStatement statement = step.statements().get(index);
-    Plan plan = Objects.requireNonNull(analysis.numbered());
-    Locking locking = analysis.locking();
-    locks.addAll(locking.unkeyed());
-    if (analysis.checksumSql() == null || statement.keys().wanted()) {
-      Checksums checksums = analysis.checksums();
-      return checksums == null
-          ? execute(index, plan, ids)
-          : returning(index, plan, checksums.behind(statement.keys()), ids);
-    }
-    SqlResult result =
-        transaction.executeForChecksum(
-            analysis.checksumSql() + comment, plan.bind(statement.parameters(), ids));
-    if (!result.isQuery()) {
-      return counted(result.updateCount());
-    }
-    List<Object[]> rows = result.rowsOrNull().rows();
-    rows.forEach(row -> checksum += ((Number) row[row.length - 1]).longValue());
-    long count = analysis.listed() ? rows.size() : ((Number) rows.get(0)[0]).longValue();
-    addKeys(locking, rows, analysis.listed() ? 0 : 1, count);
-    return counted(count);
-  }
-
-  /** A change whose result or generated keys end with the keys of its locks and a hash. */
-  private StepResult.Done returning(int index, Plan plan, String sql, List<Long> ids)
-      throws SQLException, RefusedSql {
-    SqlStatement statement = step.statements().get(index);
-    Locking locking = step.analyses().get(index).locking();
-    SqlResult result =
-        transaction.execute(
-            sql + comment, plan.bind(statement.parameters(), ids), 0, statement.keys());
-    SqlRows rows = result.isQuery() ? result.rowsOrNull() : result.keysOrNull();
-    rows.rows().forEach(row -> checksum += ((Number) row[row.length - 1]).longValue());
-    SqlRows own = withoutHidden(rows, locking, 1);
-    return result.isQuery()
-        ? shown(index, plan, own)
-        : new StepResult.Done(new SqlResult(null, result.updateCount(), own), Ordering.NONE);
-  }
-
-  /** Takes the keys of locks from the rows, and removes them and so many columns behind them. */
-  private SqlRows withoutHidden(SqlRows rows, Locking locking, int more) throws RefusedSql {
-    int own = rows.columns().size() - locking.keyed().size() - more;
+  /** Takes the keys of locks from the rows, and removes them. */
+  private SqlRows withoutHidden(SqlRows rows, Locking locking) throws RefusedSql {
+    int own = rows.columns().size() - locking.keyed().size();
     if (own == 0) {
       throw Refusals.of("0A000", "the result has no columns; select at least one value");
     }
@@ -334,18 +208,11 @@ final class Execution {
     }
   }
 
-  /** The value is the key's text, or an array of texts. Null stands for no row. */
+  /** Null stands for no row. */
   private void addKey(RowLock lock, @Nullable Object value) {
     if (value instanceof String text) {
       locks.add(lock.on(RowLock.keyOf(text)));
-    } else if (value instanceof Object[] texts) {
-      Arrays.stream(texts).forEach(text -> addKey(lock, text));
     }
-  }
-
-  private StepResult.Done execute(int index, Plan plan, List<Long> ids)
-      throws SQLException, RefusedSql {
-    return execute(index, plan, ids, "");
   }
 
   private StepResult.Done execute(int index, Plan plan, List<Long> ids, String then)
@@ -365,7 +232,7 @@ final class Execution {
     return shown(
         index,
         plan,
-        query == null ? result.rowsOrNull() : withoutHidden(result.rowsOrNull(), locking, 0));
+        query == null ? result.rowsOrNull() : withoutHidden(result.rowsOrNull(), locking));
   }
 
   private StepResult.Done shown(int index, Plan plan, SqlRows found) {

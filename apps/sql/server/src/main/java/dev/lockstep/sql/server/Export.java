@@ -5,6 +5,8 @@ import dev.lockstep.sql.message.ExportRequest.Part;
 import dev.lockstep.sql.message.Ordering;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlColumn;
+import dev.lockstep.sql.message.SqlCommand;
+import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlRows;
 import dev.lockstep.sql.message.SqlStep;
@@ -15,7 +17,6 @@ import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.LockTargets;
 import dev.lockstep.sql.server.engine.ScriptSource;
-import dev.lockstep.sql.server.engine.SequenceState;
 import dev.lockstep.sql.server.engine.TableInfo;
 import java.sql.SQLException;
 import java.sql.Types;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers an {@link ExportRequest} for one transaction. The script repeats all DDL statements,
  * removes foreign keys and disables triggers, has the rows of the snapshot, and restores the keys
- * and triggers. DDL ends all transactions, so the schema is that of the snapshot.
+ * and triggers. DDL ends all such transactions, so the schema is that of the snapshot.
  */
 @NullMarked
 final class Export {
@@ -48,16 +49,15 @@ final class Export {
 
   private final Database database;
   private final EngineTransaction transaction;
-  private final TransactionRun.Role role;
+
   private final Deque<String> before = new ArrayDeque<>();
   private final Deque<TableInfo> tables = new ArrayDeque<>();
   private final Deque<String> after = new ArrayDeque<>();
   private @Nullable ScriptSource source;
 
-  Export(Database database, EngineTransaction transaction, TransactionRun.Role role) {
+  Export(Database database, EngineTransaction transaction) {
     this.database = database;
     this.transaction = transaction;
-    this.role = role;
   }
 
   /** The query of a step that belongs to an export; null for any other step. */
@@ -70,28 +70,35 @@ final class Export {
   }
 
   StepResult answer(String request) throws SQLException, RefusedSql {
-    boolean next = request.equals(ExportRequest.NEXT);
-    List<Object[]> page = new ArrayList<>();
-    if (next && role == TransactionRun.Role.READ_ONLY) {
-      fill(page);
-    } else if (!next && role == TransactionRun.Role.ORDERED) {
-      int count = ExportRequest.raisedBy(request);
-      Sequences sequences = database.sequences();
-      positions(count == 0 ? sequences.states() : sequences.raised(count))
-          .forEach(sql -> page.add(row(Part.STATEMENT, sql)));
-    } else {
-      // With auto-commit the client then orders the query, which all replicas answer alike.
-      throw Refusals.of("25006", "this part of an export needs another kind of transaction");
+    if (!request.equals(ExportRequest.NEXT)) {
+      throw Refusals.of("25006", "this part of an export needs auto-commit");
     }
+    List<Object[]> page = new ArrayList<>();
+    fill(page);
+    return result(page);
+  }
+
+  /** Answers {@link SqlCommand.ListSequences}. */
+  static SqlReply of(Sequences sequences, int raisedBy) {
+    try {
+      return new SqlReply.Result(
+          result(
+              ScriptSource.positions(
+                      raisedBy <= 0 ? sequences.states() : sequences.raised(raisedBy))
+                  .stream()
+                  .map(sql -> row(Part.STATEMENT, sql))
+                  .toList()));
+    } catch (RefusedSql e) {
+      return new SqlReply.Failed(e.failure());
+    }
+  }
+
+  private static StepResult result(List<Object[]> page) {
     return new StepResult.Done(SqlResult.ofRows(new SqlRows(COLUMNS, page)), Ordering.TOTAL);
   }
 
   private static Object[] row(Part part, String text) {
     return new Object[] {part.name(), text};
-  }
-
-  private List<String> positions(Map<String, SequenceState> states) {
-    return ScriptSource.positions(states);
   }
 
   private void fill(List<Object[]> page) throws SQLException, RefusedSql {
@@ -124,7 +131,7 @@ final class Export {
     ScriptSource begun = ScriptSource.of(transaction);
     String schema = "";
     for (Definition each : database.state().definitions()) {
-      before.addAll(positions(each.positions()));
+      before.addAll(ScriptSource.positions(each.positions()));
       schema = use(each.schema(), schema);
       before.add(database.engine().control().withoutOwnFunctions(each.sql()));
     }

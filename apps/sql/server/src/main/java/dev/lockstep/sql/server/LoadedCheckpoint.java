@@ -227,7 +227,7 @@ final class LoadedCheckpoint implements AutoCloseable {
         }
       }
     }
-    TrialLoads.requireSame(into.snapshot(() -> folder), wanted);
+    TrialLoads.requireSame(into.snapshot(), wanted);
   }
 
   @Override

@@ -17,7 +17,8 @@ final class Mastership {
   /** A client is not believed again for this long, twice as long each time. */
   private static final long SUSPICION_PAUSE_MICROS = 500_000;
 
-  private static final int SUSPICION_DOUBLINGS_MAX = 10;
+  /** After so long, its earlier complaints do not count any more. */
+  private static final long FORGOTTEN_MICROS = 512_000_000;
 
   /**
    * Until a committee is changed, clients that turn to different replicas do not see each other's
@@ -58,9 +59,7 @@ final class Mastership {
   /** A client wants a committee without a replica. */
   void replace(int replica, UUID client, long now) {
     int place = standing(now).replicas().indexOf(replica);
-    if (place >= 0
-        && place <= state.members.faults()
-        && believes(client, now, COMPLAINT_DOUBLINGS_MAX)) {
+    if (place >= 0 && place <= state.members.faults() && believes(client, now)) {
       int successor = standing(now).replicas().get(Math.min(1, state.members.size() - 1));
       state.benched.removeIf(each -> each == replica || !state.members.keys().containsKey(each));
       state.benched.add(replica);
@@ -78,31 +77,16 @@ final class Mastership {
     }
   }
 
-  /** A client wants another master. */
-  void suspect(UUID client, long now) {
-    if (believes(client, now, SUSPICION_DOUBLINGS_MAX)) {
-      int was = master();
-      state.epoch++;
-      LOG.warn(
-          "replica {}: client {} suspects master {}; from epoch {} on replica {} is the master",
-          self,
-          client,
-          was,
-          state.epoch,
-          master());
-    }
-  }
-
   /** Clients can lie, so each is believed rarely. */
-  private boolean believes(UUID client, long now, int doublingsMax) {
+  private boolean believes(UUID client, long now) {
     Suspicions before = state.suspicions.get(client);
     if (before != null) {
-      int doublings = Math.min(before.count() - 1, doublingsMax);
+      int doublings = Math.min(before.count() - 1, COMPLAINT_DOUBLINGS_MAX);
       long since = Math.abs(now - before.lastMicros()); // the time may have been set back
       if (since < SUSPICION_PAUSE_MICROS << doublings) {
         return false;
       }
-      if (since > SUSPICION_PAUSE_MICROS << SUSPICION_DOUBLINGS_MAX) {
+      if (since > FORGOTTEN_MICROS) {
         before = null;
       }
     } else if (state.suspicions.size() >= ReplicatedState.SUSPECTING_MAX) {

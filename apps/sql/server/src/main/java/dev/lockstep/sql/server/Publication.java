@@ -28,7 +28,7 @@ final class Publication {
           new SqlFailure(
               "40001",
               SqlFailure.conflict().vendorCode(),
-              "the transaction conflicts with one that was committed, or the master or the schema has changed; run it again"));
+              "the transaction conflicts with one that was committed, or the replicas that ran it have changed; run it again"));
 
   private static final SqlReply NOT_SERIALIZABLE =
       new SqlReply.Failed(
@@ -37,12 +37,17 @@ final class Publication {
               SqlFailure.conflict().vendorCode(),
               "could not serialize access: another serializable transaction has written a table that this one has used; run it again"));
 
+  private static final SqlReply UNAPPLIED =
+      SqlReply.Failed.of(
+          "0A000",
+          "the rows that a statement wrote cannot be written again in UTC and with the default settings, as a checkpoint would load them; make the table's constraints independent of settings, or use plain INSERT, UPDATE and DELETE");
+
   private final Database database;
   private final Speculation speculation;
   private final Certificate certificate;
   private final List<String> usedTables;
   private final List<StatementEffect> effects;
-  private final boolean isLeased;
+
   private final RowChanges changes = new RowChanges();
   private final Set<String> written = new TreeSet<>();
   private final byte[] digest;
@@ -50,11 +55,10 @@ final class Publication {
   private final long since;
 
   /** For a certificate with valid endorsements and at least one effect. */
-  Publication(Speculation speculation, SqlCommand.Publish command, boolean isLeased)
-      throws RefusedException {
+  Publication(Speculation speculation, SqlCommand.Publish command) throws RefusedException {
     database = speculation.database();
     this.speculation = speculation;
-    this.isLeased = isLeased;
+
     certificate = command.certificate();
     usedTables = command.tables();
     effects = StatementEffect.of(certificate);
@@ -62,7 +66,7 @@ final class Publication {
     tenure = certificate.tenure();
     since = effects.stream().mapToLong(StatementEffect::version).min().orElseThrow();
     for (StatementEffect effect : effects) {
-      changes.addRows(effect.changes());
+
       changes.locks().addAll(effect.changes().locks());
       changes.sequences().putAll(effect.changes().sequences());
       effect.changes().sequencesBefore().forEach(changes.sequencesBefore()::putIfAbsent);
@@ -70,18 +74,64 @@ final class Publication {
     }
   }
 
-  /** What it commits. */
-  Effect effect() {
-    return new Effect(ByteBuffer.wrap(digest).getLong(), changes.size(), changes.locks(), tenure);
+  /** Of all that it commits. */
+  long checksum() {
+    return ByteBuffer.wrap(digest).getLong();
   }
 
-  /** The tables that it writes, if it is serializable. */
-  Set<String> serializedTables() {
-    return usedTables.isEmpty() ? Set.of() : written;
+  /** About how many rows it writes or locks. */
+  long rows() {
+    return effects.stream().anyMatch(StatementEffect::isExecuted)
+        ? Bases.ROWS_MAX + 1
+        : Math.max(
+            effects.stream().mapToLong(effect -> effect.changes().size()).sum(),
+            changes.locks().size());
+  }
+
+  boolean defines() {
+    return effects.stream().anyMatch(effect -> effect.logs(LoggedStatement.Kind.DEFINITION));
+  }
+
+  /** It was committed, and has led to this version. */
+  void addTo(CommitHistory history, long version) {
+    history.add(changes.locks(), version, tenure);
+    history.addWritten(written, !usedTables.isEmpty(), version);
+    if (defines()) {
+      history.addDefinition(version);
+    }
   }
 
   List<Notification> notifications() {
     return effects.stream().flatMap(effect -> effect.notifications().stream()).toList();
+  }
+
+  /** Why the commits since its statements forbid it; null if they do not. */
+  @Nullable SqlReply refusal() {
+    CommitHistory history = database.history();
+    if (history.hasForeignSince(since, tenure)
+        || effects.stream().anyMatch(history::hasPassed)
+        || changes.sequencesBefore().entrySet().stream()
+            .anyMatch(each -> !database.sequences().isStill(each.getKey(), each.getValue()))) {
+      return PASSED;
+    }
+    return !usedTables.isEmpty() && !written.isEmpty() && history.isOutdated(usedTables, since)
+        ? NOT_SERIALIZABLE
+        : null;
+  }
+
+  /**
+   * Nothing, if a correct replica's engine has checked all against the commits and the schema of
+   * now.
+   */
+  private PostgresApplier.Check check() {
+    if (database.history().hasDefinitionSince(since)) {
+      return PostgresApplier.Check.CONSTRAINTS_AND_VALUES;
+    }
+    return tenure != Endorsement.NO_TENURE
+            && effects.getLast().isChecked()
+            && effects.stream().noneMatch(StatementEffect::isDoubtful)
+        ? PostgresApplier.Check.NOTHING
+        : PostgresApplier.Check.CONSTRAINTS;
   }
 
   /**
@@ -90,56 +140,58 @@ final class Publication {
    *
    * @param workspace in which it has, if any
    * @param version that the database has afterwards
+   * @param beforeDefinition waits until no copy of the tables is being made
    */
-  @Nullable SqlReply commit(@Nullable Workspace workspace, long version) {
-    CommitHistory history = database.history();
-    PostgresApplier applier = database.workspaces().applier();
-    boolean isOvertaken = history.hasForeignSince(since, tenure);
-    boolean isPassed = isOvertaken || effects.stream().anyMatch(history::missesEarlierHolder);
-    if (isPassed
-        || changes.sequencesBefore().entrySet().stream()
-            .anyMatch(each -> !database.sequences().isStill(each.getKey(), each.getValue()))) {
-      return PASSED;
-    } else if (!usedTables.isEmpty()
-        && !written.isEmpty()
-        && history.isOutdated(usedTables, since)) {
-      return NOT_SERIALIZABLE;
+  @Nullable SqlReply commit(
+      @Nullable Workspace workspace, long version, Runnable beforeDefinition) {
+    PostgresApplier.Check check = check();
+    if (effects.stream().anyMatch(StatementEffect::isExecuted)) {
+      return execute(workspace, check, beforeDefinition);
     }
-    // Then a correct replica's engine has checked everything, against all commits until now.
-    boolean isSafe =
-        tenure != Endorsement.NO_TENURE
-            && !isOvertaken
-            && !isLeased
-            && effects.get(effects.size() - 1).isChecked()
-            && effects.stream().noneMatch(StatementEffect::hasOwnSettings);
-    if (!(isSafe && commits(workspace, version))) {
+    if (!(check == PostgresApplier.Check.NOTHING && commits(workspace, version))) {
       Set<String> used = new HashSet<>();
-      effects.forEach(effect -> used.addAll(effect.usedTables()));
+      for (StatementEffect effect : effects) {
+        used.addAll(effect.usedTables());
+        changes.addRows(effect.changes());
+      }
       speculation.workspaces().host().overlaps().open(used);
       if (workspace != null) {
         workspace.end();
       }
-      PostgresApplier.Outcome outcome =
-          apply(
-              applier,
-              isSafe
-                  ? PostgresApplier.Check.NOTHING
-                  : isLeased || history.hasDefinitionSince(since)
-                      ? PostgresApplier.Check.CONSTRAINTS_AND_VALUES
-                      : PostgresApplier.Check.CONSTRAINTS);
-      if (outcome != PostgresApplier.Outcome.COMMITTED) {
-        return failure(outcome, isOvertaken);
+      PostgresApplier.Outcome outcome = apply(database.workspaces().applier(), check);
+      if (outcome == PostgresApplier.Outcome.VIOLATED) {
+        return SqlReply.Failed.of("23000", "the transaction violates a deferred constraint");
+      } else if (outcome != PostgresApplier.Outcome.COMMITTED) {
+        return check == PostgresApplier.Check.CONSTRAINTS_AND_VALUES ? PASSED : UNAPPLIED;
       }
     }
     database.sequences().set(changes.sequences());
     return null;
   }
 
-  private static SqlReply failure(PostgresApplier.Outcome outcome, boolean isOvertaken) {
-    if (outcome == PostgresApplier.Outcome.VIOLATED) {
-      return new SqlReply.Failed(Commit.Verdict.VIOLATED.failureOrNull());
+  /**
+   * Members undo it first, so that all replicas do the same. Those who wait for its locks are
+   * stopped before, and are analyzed and run again afterwards.
+   */
+  private @Nullable SqlReply execute(
+      @Nullable Workspace workspace, PostgresApplier.Check check, Runnable beforeDefinition) {
+    Workspaces workspaces = speculation.workspaces();
+    workspaces.hold();
+    if (workspace != null) {
+      workspace.end();
     }
-    return isOvertaken ? PASSED : Transactions.UNAPPLIED;
+    if (defines()) {
+      workspaces.endDefinitions();
+      speculation.endReads();
+      beforeDefinition.run();
+    } else {
+      speculation.pauseReads();
+    }
+    try {
+      return new Script(database, effects, check).commit(workspaces::giveWay);
+    } finally {
+      speculation.resumeReads();
+    }
   }
 
   /**
@@ -162,11 +214,9 @@ final class Publication {
   /** Statements that are in the way are stopped first, and then whole transactions. */
   private PostgresApplier.Outcome apply(PostgresApplier applier, PostgresApplier.Check check) {
     try {
-      if (applier.needsExclusiveAccess(changes)) {
-        speculation.stopSnapshotTransactions(() -> false);
-      }
+
       for (Runnable clearing :
-          List.<Runnable>of(speculation.workspaces()::hold, speculation::exclusive)) {
+          List.<Runnable>of(speculation.workspaces()::hold, speculation.workspaces()::giveWay)) {
         try {
           return applier.commit(changes, check);
         } catch (SQLException e) {
@@ -180,8 +230,6 @@ final class Publication {
     } catch (SQLException e) {
       throw new DatabaseBroken(
           "rows cannot be written, though nothing of Lockstep is in their way", e);
-    } finally {
-      speculation.resume();
     }
   }
 }

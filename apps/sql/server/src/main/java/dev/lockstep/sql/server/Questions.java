@@ -20,12 +20,10 @@ import org.jspecify.annotations.NullMarked;
 final class Questions {
   private final Database database;
   private final Speculation speculation;
-  private final OpenTransactions open;
 
-  Questions(Database database, Speculation speculation, OpenTransactions open) {
+  Questions(Database database, Speculation speculation) {
     this.database = database;
     this.speculation = speculation;
-    this.open = open;
   }
 
   /** A second locale or migration only asks whether there was a first. */
@@ -41,20 +39,12 @@ final class Questions {
     if (command instanceof SqlCommand.BeginRead begin) {
       Plan.Circumstances circumstances =
           new Plan.Circumstances(state.changedMicros, begin.transaction());
-      return state.grant != null
-          ? SchemaLease.refusal(begin)
-          : beginRead(
-              new TransactionKey(client, begin.transaction()),
-              begin.schema(),
-              state,
-              circumstances);
+      return beginRead(
+          new TransactionKey(client, begin.transaction()), begin.schema(), state, circumstances);
     } else if (command instanceof SqlCommand.CheckLock check) {
-      OpenTransactions.Open writing = open.get(new TransactionKey(client, check.transaction()));
-      boolean stale =
-          database
-              .locks()
-              .wasReleasedSince(check.key(), writing == null ? check.version() : writing.version());
-      return stale ? new SqlReply.Failed(SqlFailure.conflict()) : new SqlReply.Done();
+      return database.locks().wasReleasedSince(check.key(), check.version())
+          ? new SqlReply.Failed(SqlFailure.conflict())
+          : new SqlReply.Done();
     } else if (command instanceof SqlCommand.Properties) {
       try {
         Map<String, Object> properties = new HashMap<>(database.engine().properties());
@@ -71,14 +61,12 @@ final class Questions {
         : SqlReply.Failed.of("0A000", "this command must be ordered");
   }
 
-  SqlReply beginRead(
+  private SqlReply beginRead(
       TransactionKey key, String schema, ReplicatedState state, Plan.Circumstances circumstances) {
     if (!database.hasSchema(schema)) {
       return new SqlReply.Failed(Refusals.noSchema(schema).failure());
     }
-    if (open.get(key) != null) {
-      return SqlReply.Failed.of("25001", "the transaction has begun already");
-    }
+
     if (speculation.wasOver(key) || speculation.reads(key, state.version)) {
       return new SqlReply.ReadBegun(state.version);
     }
@@ -88,11 +76,11 @@ final class Questions {
       speculation.refuseRead(key, state.version);
       return new SqlReply.ReadBegun(state.version);
     }
-    EngineTransaction transaction = database.begin(schema, Engine.Patience.SHORT);
+    EngineTransaction transaction = database.begin(schema, Engine.Patience.LONG);
 
     speculation.begin(
         new SpeculativeTransaction.Beginning(
-            key, transaction, schema, circumstances, true, state.version, 0));
+            key, transaction, schema, circumstances, state.version));
     return new SqlReply.ReadBegun(state.version);
   }
 }

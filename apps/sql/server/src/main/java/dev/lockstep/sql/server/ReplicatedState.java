@@ -4,7 +4,6 @@ import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.ResultHash;
-import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.engine.DatabaseLocale;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,9 +19,6 @@ final class ReplicatedState {
 
   /** How often a client was believed that it suspects the master, and when last. */
   record Suspicions(int count, long lastMicros) {}
-
-  /** Who has the lease, and the time and the seed of its transaction. */
-  record Grant(TransactionKey holder, Plan.Circumstances circumstances) {}
 
   /** The system property with which an operator accepts another locale than the group's. */
   private static final String ACCEPTED_LOCALE = "lockstep.sql.accept-locale";
@@ -71,16 +67,6 @@ final class ReplicatedState {
   final AdvisoryLeases locks = new AdvisoryLeases();
   final CommitHistory history = new CommitHistory();
   final CommitParts parts = new CommitParts();
-  final Interruptions interruptions = new Interruptions();
-
-  /**
-   * Null without a lease. A {@link Base} begins with each grant, so its log has all that the lease
-   * has done.
-   */
-  Grant grant;
-
-  /** No lease is granted before this time, so that those who waited for the last one get a turn. */
-  long nextGrantMicros;
 
   private final List<Definition> definitions = new ArrayList<>();
 
@@ -130,7 +116,7 @@ final class ReplicatedState {
         + footprints.get(index).characters();
   }
 
-  /** Forgets the definitions after so many, which a lease has made and rolled back. */
+  /** Forgets the definitions after so many, whose transaction has failed. */
   void keepDefinitions(int count) {
     forget(count, definitions.size());
   }
@@ -175,11 +161,7 @@ final class ReplicatedState {
     locks.writeShared(out);
     history.write(out);
     parts.write(out);
-    interruptions.write(out);
-    out.i64(nextGrantMicros).flag(grant != null);
-    if (grant != null) {
-      Interruptions.write(out, grant.holder, grant.circumstances);
-    }
+
     return out.toByteArray();
   }
 
@@ -208,12 +190,7 @@ final class ReplicatedState {
     state.locks.readShared(in);
     state.history.read(in);
     state.parts.read(in);
-    state.interruptions.read(in);
-    state.nextGrantMicros = in.i64();
-    if (in.flag()) {
-      state.grant =
-          new Grant(Interruptions.readKey(in), new Plan.Circumstances(in.i64(), in.i64()));
-    }
+
     in.end();
     return state;
   }

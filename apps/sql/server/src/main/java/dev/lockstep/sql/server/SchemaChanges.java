@@ -18,19 +18,73 @@ import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Changes the schema, and makes the schema of a checkpoint again. Service thread only; where the
- * engine is changed, no transaction is open.
- */
+/** Changes the schema, and makes the schema of a checkpoint again. One thread at a time. */
 @NullMarked
 final class SchemaChanges {
   private final Database database;
   private final ReplicatedState state;
 
   /** A definition that has been checked as far as its text allows. */
-  interface Prepared {
-    /** Makes it and remembers it; if it fails, nothing has changed. */
-    void make() throws SQLException, RefusedSql;
+  final class Prepared {
+    private final String schema;
+    private final String text;
+    private final DefinitionRules.Definition definition;
+    private final Plan.Circumstances circumstances;
+
+    private Prepared(
+        String schema,
+        String text,
+        DefinitionRules.Definition definition,
+        Plan.Circumstances circumstances) {
+      this.schema = schema;
+      this.text = text;
+      this.definition = definition;
+      this.circumstances = circumstances;
+    }
+
+    /**
+     * Makes it in the engine only, after setting these sequences there. If it fails, nothing has
+     * changed.
+     */
+    void execute(Map<String, SequenceState> positions) throws SQLException, RefusedSql {
+      database.analyzer().definitions().checkStored(Definitions.withoutRows(definition.sql()));
+      Function<@Nullable String, EngineControl.Change> change =
+          probe ->
+              new EngineControl.Change(
+                  schema,
+                  definition.sql(),
+                  probe,
+                  positions,
+                  circumstances.timestampMicros(),
+                  circumstances.seed());
+      for (String probe : definition.probes()) {
+        control().probe(change.apply(probe));
+      }
+      control().define(change.apply(null));
+    }
+
+    /** Also remembers it. On the service's thread. */
+    void make() throws SQLException, RefusedSql {
+      Map<String, SequenceState> before = database.sequences().states();
+      String original = Definitions.withoutRows(text);
+      String stored = Definitions.withoutRows(definition.sql());
+      boolean positioned = database.analyzer().definitions().mayDependOnPositions(text);
+      Map<String, String> objects = objects();
+      execute(before);
+      try {
+        database.sequences().adopt(control().sequences(), state.commands);
+      } catch (SQLException e) {
+        throw new DatabaseBroken("the sequences cannot be read", e);
+      }
+      before
+          .entrySet()
+          .removeIf(
+              each -> !positioned || database.sequences().isStill(each.getKey(), each.getValue()));
+      state.define(
+          new Definition(
+              schema, original, stored.equals(original) ? "" : stored, before, circumstances),
+          Footprint.between(objects, objects()));
+    }
   }
 
   SchemaChanges(Database database, ReplicatedState state) {
@@ -59,7 +113,7 @@ final class SchemaChanges {
     for (DefinitionRules.Obstacle obstacle : definition.obstacles()) {
       refuseIfMet(obstacle);
     }
-    return () -> make(schema, text, definition, circumstances);
+    return new Prepared(schema, text, definition, circumstances);
   }
 
   private void refuseIfMet(DefinitionRules.Obstacle obstacle) throws RefusedSql {
@@ -76,50 +130,6 @@ final class SchemaChanges {
       throw new DatabaseBroken("a table cannot be read", e);
     } finally {
       reader.rollback();
-    }
-  }
-
-  private void make(
-      String schema,
-      String text,
-      DefinitionRules.Definition definition,
-      Plan.Circumstances circumstances)
-      throws SQLException, RefusedSql {
-    Map<String, SequenceState> before = database.sequences().states();
-    String original = Definitions.withoutRows(text);
-    String stored = Definitions.withoutRows(definition.sql());
-    database.analyzer().definitions().checkStored(stored);
-    boolean positioned = database.analyzer().definitions().mayDependOnPositions(text);
-    Function<@Nullable String, EngineControl.Change> change =
-        probe ->
-            new EngineControl.Change(
-                schema,
-                definition.sql(),
-                probe,
-                before,
-                circumstances.timestampMicros(),
-                circumstances.seed());
-    for (String probe : definition.probes()) {
-      control().probe(change.apply(probe));
-    }
-    Map<String, String> objects = objects();
-    control().define(change.apply(null));
-    try {
-      database.sequences().adopt(control().sequences(), state.commands);
-    } catch (SQLException e) {
-      throw new DatabaseBroken("the sequences cannot be read", e);
-    }
-    before
-        .entrySet()
-        .removeIf(
-            each -> !positioned || database.sequences().isStill(each.getKey(), each.getValue()));
-    state.define(
-        new Definition(
-            schema, original, stored.equals(original) ? "" : stored, before, circumstances),
-        Footprint.between(objects, objects()));
-    // A lease may still return to a savepoint, so it forgets at its commit.
-    if (state.grant == null) {
-      state.forgetUndone(state.definitions().size() - 1);
     }
   }
 

@@ -23,20 +23,17 @@ import org.jspecify.annotations.NullMarked;
 final class SequenceUse {
   private SequenceUse() {}
 
-  /**
-   * Where the engine's sequences are set before the step.
-   *
-   * @param own those that its transaction has set
-   */
-  static Map<String, SequenceState> positions(
-      Sequences sequences, List<DrawnRange> ranges, Map<String, SequenceState> own)
+  /** Where the engine's sequences are set before the step. */
+  static Map<String, SequenceState> positions(WorkspaceSchema schema, List<DrawnRange> ranges)
       throws RefusedSql {
-    Map<String, SequenceState> positions = sequences.states();
+    Sequences sequences = schema.database().sequences();
+    Map<String, SequenceState> positions = schema.positions();
     for (DrawnRange range : ranges) {
-      SequenceState start = sequences.startOf(range);
-      positions.put(sequences.sequenceOf(range.source()), start);
+      String name = sequences.sequenceOf(range.source());
+      if (name != null && schema.isShared(name)) {
+        positions.put(name, sequences.startOf(range));
+      }
     }
-    positions.putAll(own);
     return positions;
   }
 
@@ -72,18 +69,20 @@ final class SequenceUse {
     return needed;
   }
 
-  /** Takes the sequences that a step has set out of its changes. */
+  /**
+   * Takes the sequences that a step has set out of its changes, unless they are its transaction's
+   * own.
+   */
   static List<SequenceMove> takeMoves(RowChanges changes) {
     List<SequenceMove> moves = new ArrayList<>();
     changes
-        .sequences()
-        .forEach((name, to) ->
+        .sequencesBefore()
+        .forEach((name, from) ->
             moves.add(
                 new SequenceMove(
                     name,
-                    place(Objects.requireNonNull(changes.sequencesBefore().get(name))),
-                    place(to))));
-    changes.sequences().clear();
+                    place(from),
+                    place(Objects.requireNonNull(changes.sequences().remove(name))))));
     changes.sequencesBefore().clear();
     return moves;
   }

@@ -3,7 +3,6 @@ package dev.lockstep.sql.server;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
-import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.DrawnRange;
 import dev.lockstep.sql.message.SequenceMove;
 import dev.lockstep.sql.message.SqlCommand;
@@ -36,15 +35,7 @@ final class Sequences {
    */
   private final Map<String, Long> generations = new ConcurrentSkipListMap<>();
 
-  /** The last value that each has given since {@link #forgetTaken}. */
-  private final Map<String, Long> taken = new TreeMap<>();
-
-  private String lastTaken = "";
-
-  /** A statement may draw reserved values of several sequences in any order. */
-  private boolean wasLastReserved;
-
-  private long floor;
+  private volatile long floor;
 
   Sequences() {}
 
@@ -54,7 +45,7 @@ final class Sequences {
   }
 
   /** Whether a discarded history may have given out its next values. A cycle repeats anyway. */
-  private boolean isHeld(String sequence) {
+  boolean isHeld(String sequence) {
     return Objects.requireNonNull(generations.get(sequence)) < floor && !state(sequence).cycle();
   }
 
@@ -114,6 +105,14 @@ final class Sequences {
     return value;
   }
 
+  static RefusedSql held(String sequence) {
+    return Refusals.of(
+        "55000",
+        "the database was restored, so sequence "
+            + sequence
+            + " may have given out its next values before; run 'lockstep sql raise-sequences DIR --by N', or set it to a new value");
+  }
+
   private RefusedSql exhausted(String sequence) {
     return Refusals.of("2200H", "sequence " + sequence + " has run out of numbers");
   }
@@ -130,16 +129,11 @@ final class Sequences {
     if (first == null) {
       throw exhausted(sequence);
     } else if (isHeld(sequence)) {
-      throw Refusals.of(
-          "55000",
-          "the database was restored, so sequence "
-              + sequence
-              + " may have given out its next values before; run 'lockstep sql raise-sequences DIR --by N', or set it to a new value");
+      throw held(sequence);
     }
     SequenceState after = before.afterDrawing(count);
     states.put(sequence, after == null ? before.exhausted() : after);
-    lastTaken = sequence;
-    taken.put(sequence, state(sequence).value());
+
     return first;
   }
 
@@ -149,21 +143,11 @@ final class Sequences {
     }
     try {
       String sequence = known(reserve.source());
-      wasLastReserved = true;
+
       return new SqlReply.Reserved(take(sequence, reserve.count()), state(sequence).increment());
     } catch (RefusedSql e) {
       return new SqlReply.Failed(e.failure());
     }
-  }
-
-  long draw(String source) throws RefusedSql {
-    wasLastReserved = false;
-    return take(known(source), 1);
-  }
-
-  Runnable mark() {
-    Map<String, SequenceState> copy = states();
-    return () -> states.putAll(copy);
   }
 
   /** A committed transaction has called {@code setval}. */
@@ -206,7 +190,7 @@ final class Sequences {
     Map<String, SequenceState> held = states();
     held.keySet().removeIf(name -> !isHeld(name));
     states.keySet().retainAll(now.keySet());
-    taken.keySet().retainAll(now.keySet());
+
     generations.keySet().retainAll(now.keySet());
     now.forEach((name, state) -> {
       SequenceState before = states.put(name, state);
@@ -222,28 +206,6 @@ final class Sequences {
     });
   }
 
-  /** The last values of the sequences that have moved since a {@link #copy}. */
-  Drawn drawnSince(Sequences earlier) {
-    Map<String, Long> values = new TreeMap<>();
-    states.forEach((name, state) -> {
-      if (state.called() && !state.equals(earlier.states.get(name))) {
-        values.put(name, state.value());
-      }
-    });
-    return new Drawn(values, values.containsKey(lastTaken) ? lastTaken : "");
-  }
-
-  /** A lease begins. */
-  void forgetTaken() {
-    taken.clear();
-  }
-
-  /** What the lease has drawn. */
-  Drawn taken() {
-    return new Drawn(
-        taken, taken.isEmpty() || (wasLastReserved && taken.size() > 1) ? "" : lastTaken);
-  }
-
   Sequences copy() {
     Sequences copy = new Sequences();
     copy.states.putAll(states);
@@ -251,18 +213,12 @@ final class Sequences {
     return copy;
   }
 
-  /**
-   * Undoes the definitions since a {@link #copy}. In PostgreSQL, values that were drawn stay drawn.
-   */
+  /** Undoes all since a {@link #copy}. No statement runs. */
   void returnTo(Sequences earlier) {
-    Sequences now = copy();
-    states.keySet().retainAll(earlier.states.keySet());
-    generations.keySet().retainAll(earlier.states.keySet());
+    states.clear();
+    states.putAll(earlier.states);
+    generations.clear();
     generations.putAll(earlier.generations);
-    earlier.states.forEach((name, then) -> {
-      SequenceState drawn = now.sequenceOf(source(name)) != null ? now.state(name) : then;
-      states.put(name, then.at(drawn.value(), drawn.called()).equals(drawn) ? drawn : then);
-    });
   }
 
   void write(ByteWriter out) {

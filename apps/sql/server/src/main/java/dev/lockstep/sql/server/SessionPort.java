@@ -13,6 +13,7 @@ import dev.lockstep.network.Transports;
 import dev.lockstep.network.wire.GroupId;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.peers.ReplicaNetwork;
+import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.SessionMessage;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -129,7 +130,7 @@ final class SessionPort implements AutoCloseable {
                 ReplicaNetwork.trust(trust, settings.revoked()::contains),
                 limits.withFrames(
                     Math.max(limits.inboundFrameBytes(), CommitParts.COMMIT_BYTES_MAX),
-                    limits.outboundFrameBytes())),
+                    Math.max(limits.outboundFrameBytes(), Certificate.BYTES_MAX))),
             endpoint,
             new NetworkCounters());
     try {

@@ -7,6 +7,7 @@ import dev.lockstep.network.ClientConnection;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.replica.access.Revocations;
+import dev.lockstep.sql.message.SqlCommand;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class SessionRights {
   /** What a connection may do in one view, while these clients are revoked. */
-  record Verdict(int view, Revocations revoked, boolean mayRead, boolean mayWrite) {}
+  record Verdict(
+      int view, Revocations revoked, boolean mayRead, boolean mayWrite, boolean mayDefine) {}
 
   private final View first;
   private volatile @Nullable ServiceReplica running;
@@ -49,7 +51,8 @@ final class SessionRights {
             view.id(),
             revoked,
             grants == null || grants.allows(Need.all(Need.READ)),
-            grants == null || grants.allows(Need.all(Need.WRITE)));
+            grants == null || grants.allows(Need.all(Need.WRITE)),
+            grants == null || grants.allows(Need.all(SqlCommand.DEFINE)));
     connection.attach(verdict);
     return verdict;
   }

@@ -61,6 +61,10 @@ final class SingleQuery {
       }
     } catch (RefusedSql e) {
       // The client finds out why in the usual way.
+    } catch (Database.Disturbed e) {
+      if (task.stop() == WorkspaceTask.Stop.INTERRUPTED) {
+        return null;
+      }
     } catch (SQLException e) {
       if (database.engine().kindOf(e) == Engine.FailureKind.FATAL) {
         throw e;
@@ -79,7 +83,7 @@ final class SingleQuery {
     List<StepResult> results = new ArrayList<>();
     PostgresWorkspace engine = database.workspaces().open(schema, false);
     try {
-      if (settings.isEmpty() && !step.has(Trait.TIME, Trait.CHANCE) && !step.needsVouchers()) {
+      if (settings.isEmpty() && !step.has(Trait.TIME, Trait.CHANCE) && !step.mayTakeLong()) {
         engine.skipTransaction();
       } else {
         engine.enter(
@@ -90,9 +94,10 @@ final class SingleQuery {
                 header.timeMicros(),
                 StepRunner.seed(header.seed(), 0),
                 Map.of(),
-                step.needsVouchers()));
+                step.mayTakeLong(),
+                false));
       }
-      task.begin(engine, false);
+      task.begin(engine, WorkspaceTask.Waiting.PLAIN);
       new Execution(database, engine.transaction(), step, settings).reported(null, "", results);
       return results.get(0);
     } finally {

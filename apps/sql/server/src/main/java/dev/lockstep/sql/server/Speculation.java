@@ -1,30 +1,25 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.sql.message.SessionMessage;
-import dev.lockstep.sql.message.SqlVoucher;
 import dev.lockstep.sql.message.StepResult;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Everything that a replica does ahead of the order: steps of transactions that have not been
- * committed, and transactions that only read. Steps run on threads of their own, where they may
- * wait for locks; the service's thread never waits for one of those that is not cancelled.
+ * Everything that a replica does ahead of the order: transactions that only read, and its {@link
+ * Workspaces}. Steps run on threads of their own; the service's thread never waits for one of those
+ * that is not cancelled.
  *
  * <p>All state, also that of the {@link SpeculativeTransaction}s, is guarded by this object's
  * monitor, but for what a step does while it runs.
@@ -32,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class Speculation implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Speculation.class);
 
-  /** Threads that may do steps; a step that waits for a lock holds one. */
+  /** Threads that may do steps. */
   private static final int THREADS_MAX = 256;
 
   /** Transactions that only read, of all clients and of one. Each holds a connection. */
@@ -52,15 +47,8 @@ final class Speculation implements AutoCloseable {
   /** What a step takes beside its bytes. */
   private static final int STEP_OVERHEAD_BYTES = 256;
 
-  /**
-   * How long the service's thread waits for a step before it removes what may be in its way. On a
-   * busy machine a step that waits for no lock takes tens of milliseconds, and all that is removed
-   * has to be done again.
-   */
+  /** How long the order waits for a step before it ends its transaction. */
   private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
-  /** The same for one that was cancelled. */
-  private static final long CANCEL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final int self;
   private final Database database;
@@ -69,14 +57,12 @@ final class Speculation implements AutoCloseable {
   private final ScheduledExecutorService timer;
   private final Map<TransactionKey, SpeculativeTransaction> begun = new LinkedHashMap<>();
 
-  /** Transactions that only read and are older than the lease. Their steps wait for its end. */
-  private final Set<SpeculativeTransaction> spared = new HashSet<>();
-
   private final EarlySteps early;
   private final SpeculationBudget budget;
   private final MemoryGuard memory = new MemoryGuard();
   private final Workspaces workspaces;
   private boolean verified = true;
+
   private boolean paused;
   private boolean closed;
 
@@ -118,8 +104,7 @@ final class Speculation implements AutoCloseable {
   // ---- sessions: any thread -----------------------------------------------------------------
 
   /**
-   * Takes a step of a transaction, if there is memory for it. If there is not, the order finds out
-   * without this replica what the step and those after it come to.
+   * Takes a step of a transaction, if there is memory for it.
    *
    * @param bytes of the message
    * @param answers where to say what came of it; any thread
@@ -153,36 +138,9 @@ final class Speculation implements AutoCloseable {
         refusal = SpeculationBudget.NO_ROOM;
       }
     }
-    if (operation.lead()) {
-      answers.accept(
-          new SessionMessage.Answer(
-              operation.transaction(), operation.attempt(), operation.index(), version, refusal));
-    }
-  }
-
-  void confirm(UUID client, SessionMessage.Confirm confirm) {
-    synchronized (this) {
-      SpeculativeTransaction transaction =
-          begun.get(new TransactionKey(client, confirm.transaction()));
-      if (transaction != null) {
-        transaction.confirm(confirm.attempt(), confirm.steps());
-        wake(transaction);
-      }
-    }
-  }
-
-  /** What the steps of a transaction came to, which is done from now on; null until all are. */
-  SpeculativeTransaction.Trial trialOrNull(UUID client, SessionMessage.Vouch of) {
-    confirm(client, new SessionMessage.Confirm(of.transaction(), of.attempt(), of.steps()));
-    synchronized (this) {
-      if (verified && early.wasRolledBack(new TransactionKey(client, of.transaction()))) {
-        return new SpeculativeTransaction.Trial(0, SqlVoucher.abstention());
-      }
-      SpeculativeTransaction transaction = begun.get(new TransactionKey(client, of.transaction()));
-      return transaction == null || !verified
-          ? null
-          : transaction.trialOrNull(of.attempt(), of.steps());
-    }
+    answers.accept(
+        new SessionMessage.Answer(
+            operation.transaction(), operation.attempt(), operation.index(), version, refusal));
   }
 
   void cancel(UUID client, long number) {
@@ -223,11 +181,7 @@ final class Speculation implements AutoCloseable {
 
   /** Has a thread do what can be done. */
   private void wake(SpeculativeTransaction transaction) {
-    if (verified
-        && !paused
-        && !closed
-        && !spared.contains(transaction)
-        && transaction.startRunning()) {
+    if (verified && !closed && !paused && transaction.startRunning()) {
       threads.execute(() -> run(transaction));
     }
   }
@@ -250,8 +204,7 @@ final class Speculation implements AutoCloseable {
     while (true) {
       SpeculativeTransaction.Task task;
       synchronized (this) {
-        task =
-            paused || closed || spared.contains(transaction) ? null : transaction.nextTaskOrNull();
+        task = closed || paused ? null : transaction.nextTaskOrNull();
         if (task == null) {
           transaction.stopRunning();
           notifyAll();
@@ -265,8 +218,8 @@ final class Speculation implements AutoCloseable {
       } catch (DatabaseBroken e) {
         broken = e;
       } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-        // A bug, or bytes that an engine's driver stumbles over: the transaction is lost, and what
-        // the order says of it is found out without it.
+        // A bug, or bytes that an engine's driver stumbles over.
+
         LOG.error("replica {}: a step of {} failed", self, transaction.key(), e);
         answer = task.failed("XX000", "the replica failed to do the step: " + e);
       }
@@ -293,12 +246,11 @@ final class Speculation implements AutoCloseable {
 
   // ---- the service's thread -----------------------------------------------------------------
 
-  /** While the state is unverified, steps wait, and nothing is answered or vouched for. */
+  /** While the state is unverified, nothing is answered. */
   synchronized void setVerified(boolean verified) {
     this.verified = verified;
     workspaces.setVerified(verified);
     reads().forEach(this::endSoon); // verification does not cover their snapshots
-    begun.values().forEach(this::wake);
   }
 
   synchronized boolean isVerified() {
@@ -341,7 +293,7 @@ final class Speculation implements AutoCloseable {
   }
 
   private List<SpeculativeTransaction> reads() {
-    return begun.values().stream().filter(SpeculativeTransaction::isReadOnly).toList();
+    return List.copyOf(begun.values());
   }
 
   /** Ends those that only read and whose time is over. Any thread. */
@@ -360,63 +312,15 @@ final class Speculation implements AutoCloseable {
    */
   synchronized boolean reads(TransactionKey key, long version) {
     SpeculativeTransaction transaction = begun.get(key);
-    return transaction != null
-        && transaction.isReadOnly()
-        && transaction.beginning().version() == version;
+    return transaction != null && transaction.beginning().version() == version;
   }
 
   /** The transaction that only reads, if there is one by this name, is over. */
   void endRead(TransactionKey key) {
     synchronized (this) {
       SpeculativeTransaction transaction = begun.get(key);
-      if (transaction != null && transaction.isReadOnly()) {
+      if (transaction != null) {
         endSoon(transaction);
-      }
-    }
-  }
-
-  /**
-   * Takes a transaction out of here that is rolled back by the order. No step of it runs any more,
-   * and sessions that wait for one are told.
-   */
-  void expel(SpeculativeTransaction transaction) {
-    Runnable farewell = () -> {};
-    synchronized (this) {
-      begun.remove(transaction.key(), transaction);
-      transaction.seize();
-      if (verified) {
-        early.rollBack(transaction.key());
-        farewell = transaction.answersToWaiting();
-      }
-      transaction.release();
-    }
-    awaitStep(transaction, true);
-    farewell.run();
-  }
-
-  /**
-   * Takes a transaction out of here, to be committed. No step of it runs any more; one that ran has
-   * come to its end.
-   */
-  void seize(SpeculativeTransaction transaction) {
-    synchronized (this) {
-      begun.remove(transaction.key(), transaction);
-      transaction.seize();
-      transaction.release();
-    }
-    awaitStep(transaction, false);
-  }
-
-  /** Waits until no step of a transaction runs that was taken out of here. */
-  private void awaitStep(SpeculativeTransaction transaction, boolean cancel) {
-    if (!endsWithin(transaction, cancel, cancel ? CANCEL_NANOS : GRACE_NANOS)) {
-      // It may wait for a lock of one that will not go away before this one is done. There may also
-      // be some who wait for its own locks.
-      stopOthers(() -> !transaction.isRunning());
-      try {
-        endsWithin(transaction, cancel, Long.MAX_VALUE);
-      } finally {
-        resume();
       }
     }
   }
@@ -431,75 +335,6 @@ final class Speculation implements AutoCloseable {
       await(5);
     }
     return !transaction.isRunning();
-  }
-
-  /**
-   * From here on until {@link #resume} no steps are done, and no transaction ahead of the order
-   * holds a lock: those that did have lost what they did.
-   */
-  void exclusive() {
-    stopOthers(() -> false);
-  }
-
-  /**
-   * As {@link #exclusive}, but no longer than needed.
-   *
-   * @param enough whether it does not matter any more who still holds locks
-   */
-  void stopOthers(BooleanSupplier enough) {
-    workspaces.giveWay();
-    stopSnapshotTransactions(enough);
-  }
-
-  /** The same, but {@link Workspaces} go on. */
-  void stopSnapshotTransactions(BooleanSupplier enough) {
-    List<SpeculativeTransaction> inTheWay = new ArrayList<>();
-    synchronized (this) {
-      paused = true;
-      for (SpeculativeTransaction each : begun.values()) {
-        if (each.mayHoldLocks()) {
-          each.markDead();
-          inTheWay.add(each);
-        }
-      }
-    }
-    if (!inTheWay.isEmpty()) {
-      LOG.debug("replica {}: {} transactions gave way to the order", self, inTheWay.size());
-      free(inTheWay, enough);
-    }
-  }
-
-  /** To be closed after statements of the order that are done without {@link #exclusive}. */
-  Watch watch() {
-    return new Watch(this, timer);
-  }
-
-  synchronized void resume() {
-    paused = false;
-    begun.values().forEach(this::wake);
-  }
-
-  /**
-   * Their locks are free; their snapshots stay. Those of which no step runs come first: the others
-   * may wait for them.
-   */
-  private void free(List<SpeculativeTransaction> all, BooleanSupplier enough) {
-    List<SpeculativeTransaction> left = new ArrayList<>(all);
-    while (!left.isEmpty()) {
-      List<SpeculativeTransaction> ready;
-      synchronized (this) {
-        if (enough.getAsBoolean()) {
-          return;
-        }
-        ready = left.stream().filter(each -> !each.isRunning()).toList();
-        if (ready.isEmpty()) {
-          left.forEach(SpeculativeTransaction::cancelRunning);
-          await(5);
-        }
-      }
-      ready.forEach(SpeculativeTransaction::undo);
-      left.removeAll(ready);
-    }
   }
 
   private void stop(SpeculativeTransaction transaction) {
@@ -526,56 +361,50 @@ final class Speculation implements AutoCloseable {
   }
 
   /**
-   * A lease begins. Those that only read keep their snapshots, unless a step of theirs goes on for
-   * long.
+   * No step runs until {@link #resumeReads}. Transactions keep their snapshots, unless a step of
+   * theirs goes on for long.
    */
-  synchronized void spareReads() {
-    spared.addAll(reads());
-    long until = System.nanoTime() + GRACE_NANOS;
-    List.copyOf(spared).stream()
-        .filter(each -> !endsWithin(each, false, until - System.nanoTime()))
-        .forEach(spared::remove);
+  void pauseReads() {
+    List<SpeculativeTransaction> slow;
+    synchronized (this) {
+      paused = true;
+      long until = System.nanoTime() + GRACE_NANOS;
+      slow =
+          reads().stream()
+              .filter(each -> !endsWithin(each, false, until - System.nanoTime()))
+              .toList();
+    }
+    end(slow);
   }
 
-  /** The lease is over. */
   synchronized void resumeReads() {
-    spared.clear();
+    paused = false;
     begun.values().forEach(this::wake);
   }
 
-  /** All transactions are over, also those that a lease has spared. */
-  void abandonSpared() {
-    synchronized (this) {
-      spared.clear();
-    }
-    workspaces.endAll();
-    abandonAll();
-  }
-
-  /** All transactions are over, but for the snapshots that a lease spares. */
-  void abandonAll() {
-    workspaces.makeWay();
+  /** All transactions that only read are over. */
+  void endReads() {
     List<SpeculativeTransaction> all;
     synchronized (this) {
-      all = begun.values().stream().filter(each -> !spared.contains(each)).toList();
-      begun.values().retainAll(spared);
+      all = reads();
+    }
+    end(all);
+  }
+
+  private void end(List<SpeculativeTransaction> some) {
+    List<SpeculativeTransaction> all;
+    synchronized (this) {
+      all = some.stream().filter(each -> begun.remove(each.key(), each)).toList();
       all.forEach(SpeculativeTransaction::markDead);
       if (verified && !closed) {
         all.forEach(each -> early.rollBack(each.key()));
       }
       all.forEach(SpeculativeTransaction::release);
     }
-    free(all, () -> false);
+    all.forEach(each -> endsWithin(each, true, Long.MAX_VALUE));
     all.forEach(SpeculativeTransaction::rollback);
     synchronized (this) {
       Monitors.await(this, () -> stopping == 0);
-    }
-  }
-
-  /** The open transactions have lost their steps. Their sessions are told to begin again. */
-  synchronized void disownAll() {
-    if (verified) {
-      begun.keySet().forEach(early::rollBack);
     }
   }
 
@@ -586,8 +415,8 @@ final class Speculation implements AutoCloseable {
       closed = true;
       early.clear();
     }
-    abandonSpared();
     workspaces.close();
+    endReads();
     threads.shutdown();
     timer.shutdown();
     memory.close();

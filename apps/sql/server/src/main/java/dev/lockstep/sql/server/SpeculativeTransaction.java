@@ -1,41 +1,23 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SessionMessage.Answer;
-import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
-import dev.lockstep.sql.message.SqlStep;
-import dev.lockstep.sql.message.SqlVoucher;
-import dev.lockstep.sql.message.StepBytes;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.engine.Engine.FailureKind;
 import dev.lockstep.sql.server.engine.EngineTransaction;
-import dev.lockstep.sql.server.engine.RowLock;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A transaction as far as it was done ahead of the order. Guarded by the monitor of its {@link
- * Speculation}; while {@link #isRunning}, the engine's transaction belongs to the thread that runs
- * it, and when seized, to the service's thread.
- *
- * <pre>
- *   early --begin--> idle <--> running
- *                      |          |
- *                      +-- dead --+   its steps are lost, its snapshot stays
- *                      +- seized -+   the order ends it
- * </pre>
+ * A transaction that only reads. Guarded by the monitor of its {@link Speculation}; while {@link
+ * #isRunning}, the engine's transaction belongs to the thread that runs it.
  */
 final class SpeculativeTransaction {
   private static final Logger LOG = LoggerFactory.getLogger(SpeculativeTransaction.class);
@@ -44,24 +26,13 @@ final class SpeculativeTransaction {
    * What a transaction begins with.
    *
    * @param version how many were committed before
-   * @param position in the order, as the number of commands before it; 0 for one that only reads
    */
   record Beginning(
       TransactionKey key,
       EngineTransaction transaction,
       String schema,
       Plan.Circumstances circumstances,
-      boolean readOnly,
-      long version,
-      long position) {}
-
-  /**
-   * Steps that were done ahead of the order.
-   *
-   * @param position of the transaction's beginning
-   * @param digest {@link SqlVoucher#digest} of what they came to
-   */
-  record Trial(long position, byte[] digest) {}
+      long version) {}
 
   /** What a session is told of a transaction that the group has ended. */
   static final StepResult.Failed ENDED =
@@ -69,12 +40,7 @@ final class SpeculativeTransaction {
           new SqlFailure(
               "40001",
               SqlFailure.ENDED_BY_GROUP,
-              "the transaction was rolled back, because a definition or a checkpoint came between,"
-                  + " or because it was open for too long; run it again"));
-
-  /** Failures that say nothing of the statement. */
-  private static final Set<String> DISTURBANCES =
-      Set.of("40001", "57014", SqlFailure.OUT_OF_MEMORY);
+              "the transaction was rolled back, because a definition or a checkpoint came between; run it again"));
 
   private static final long READ_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
@@ -91,14 +57,7 @@ final class SpeculativeTransaction {
   private final SpeculationBudget budget;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
 
-  /** Of a transaction that only reads, they stay empty: nothing is ever compared with them. */
-  private final List<SqlStep> steps = new ArrayList<>();
-
-  private final List<byte[]> hashes = new ArrayList<>();
   private int stepsDone;
-
-  /** What the steps came to, if somebody has asked since the last one. */
-  private Trial trial;
 
   private Beginning beginning;
   private long begunNanos;
@@ -108,12 +67,10 @@ final class SpeculativeTransaction {
   private Consumer<Answer> answers;
   private int attempt;
   private boolean restart;
-  private int confirmed;
+
   private boolean running;
   private boolean dead;
-  private boolean undone;
-  private boolean disturbed;
-  private boolean seized;
+
   private volatile boolean cancelledByClient;
 
   /** What it takes of the budget. */
@@ -140,15 +97,7 @@ final class SpeculativeTransaction {
 
   private TransactionRun newRun() {
     return new TransactionRun(
-        database,
-        beginning.transaction,
-        beginning.schema,
-        beginning.circumstances,
-        beginning.readOnly ? TransactionRun.Role.READ_ONLY : TransactionRun.Role.SPECULATIVE);
-  }
-
-  boolean isReadOnly() {
-    return beginning != null && beginning.readOnly;
+        database, beginning.transaction, beginning.schema, beginning.circumstances);
   }
 
   /** Whether one that only reads has had its snapshot for long enough. */
@@ -165,39 +114,16 @@ final class SpeculativeTransaction {
     return running;
   }
 
-  /** Whether others may have to wait for it. */
-  boolean mayHoldLocks() {
-    return !isReadOnly() && !undone && (running || run.hasChanged());
-  }
-
   void markDead() {
     dead = true;
   }
 
-  void seize() {
-    seized = true;
-  }
-
-  static Answer answer(SessionMessage.Operation to, StepResult result) {
-    return new Answer(to.transaction(), to.attempt(), to.index(), 0, result);
-  }
-
-  /** Tells whoever waits for a step that waits that it will not be done. */
-  Runnable answersToWaiting() {
-    Consumer<Answer> to = answers;
-    List<SessionMessage.Operation> lost =
-        waiting.stream().map(Waiting::operation).filter(SessionMessage.Operation::lead).toList();
-    return () -> lost.forEach(operation -> to.accept(answer(operation, ENDED)));
-  }
-
   /** A statement that was cancelled, but not by its client, is one to be run again. */
   Answer toTell(Task task, Answer answer) {
-    return !task.cancelled || !dead && !seized && cancelledByClient
-        ? answer
-        : seized ? answer(task.operation, ENDED) : task.gaveWay();
+    return !task.cancelled || !dead && cancelledByClient ? answer : task.gaveWay();
   }
 
-  /** Its steps need no memory any more. What they came to can still be asked for. */
+  /** Its steps need no memory any more. */
   void release() {
     waiting.clear();
     give(held);
@@ -221,13 +147,11 @@ final class SpeculativeTransaction {
     if (operation.attempt() > attempt) {
       attempt = operation.attempt();
       waiting.clear();
-      steps.clear();
-      hashes.clear();
-      trial = null;
+
       stepsDone = 0;
-      disturbed = false;
+
       give(held);
-      confirmed = 0;
+
       restart = true;
     }
     answers = to;
@@ -241,7 +165,6 @@ final class SpeculativeTransaction {
     budget.take(key.client(), cost);
     held += cost;
     waiting.add(new Waiting(operation, cost));
-    confirmed = Math.max(confirmed, operation.index());
   }
 
   private boolean isTaskUnderWay() {
@@ -250,15 +173,8 @@ final class SpeculativeTransaction {
 
   private boolean taskUnderWay;
 
-  void confirm(int ofAttempt, int upTo) {
-    if (ofAttempt == attempt) {
-      confirmed = Math.max(confirmed, upTo);
-    }
-  }
-
   private boolean isRunnable() {
-    SessionMessage.Operation next = waiting.isEmpty() ? null : waiting.peek().operation;
-    return run != null && !seized && next != null && (next.lead() || next.index() < confirmed);
+    return run != null && !waiting.isEmpty();
   }
 
   boolean startRunning() {
@@ -296,38 +212,13 @@ final class SpeculativeTransaction {
   Consumer<Answer> done(Task task, Answer answer) {
     taskUnderWay = false;
     if (task.attempt == attempt && !restart) {
-      boolean done = !answer.result().needsValues();
-      SqlFailure failure = answer.result().failureOrNull();
-      disturbed |= failure != null && DISTURBANCES.contains(failure.sqlState());
-      stepsDone += done ? 1 : 0;
-      if (done && !isReadOnly()) {
-        trial = null;
-        steps.add(task.operation.step());
-        hashes.add(ResultHash.of(answer.result()));
-      } else if (!released) {
+      stepsDone++;
+      if (!released) {
         give(task.cost);
       }
-      return task.operation.lead() ? answers : null;
+      return answers;
     }
     return null;
-  }
-
-  /** What this many steps came to; null if they are not done. */
-  Trial trialOrNull(int ofAttempt, int count) {
-    if (ofAttempt != attempt || restart || steps.size() != count) {
-      return null;
-    }
-    if (disturbed) {
-      return new Trial(beginning.position, SqlVoucher.abstention());
-    }
-    if (trial == null) {
-      List<SqlCommand.Claim> claims = new ArrayList<>();
-      for (int i = 0; i < count; i++) {
-        claims.add(new SqlCommand.Claim(steps.get(i), hashes.get(i)));
-      }
-      trial = new Trial(beginning.position, SqlVoucher.digest(key.number(), claims));
-    }
-    return trial;
   }
 
   /** A step that is being done, without the monitor. */
@@ -361,15 +252,7 @@ final class SpeculativeTransaction {
           run.transaction().rewind();
           run = newRun();
         }
-        StepResult result = run.next(operation.step(), TransactionRun::givenIds);
-        Set<RowLock> locks = run.runner().newLocks();
-        if (database.locks().willConflict(locks, beginning.version)) {
-          // Found now, the driver can begin again before the application has read anything under
-          // the lock.
-          run.abort();
-          return gaveWay();
-        }
-        return answer(result);
+        return answer(run.next(operation.step()));
       } catch (TransactionRun.Disturbed e) {
         if (e.kind() == FailureKind.LOCKED) {
           return failed("40001", "another transaction holds a lock for too long; run it again");
@@ -402,12 +285,7 @@ final class SpeculativeTransaction {
     }
 
     private Answer answer(StepResult result) {
-      return new Answer(
-          key.number(),
-          attempt,
-          operation.index(),
-          beginning.readOnly ? beginning.version : 0,
-          result);
+      return new Answer(key.number(), attempt, operation.index(), beginning.version, result);
     }
   }
 
@@ -427,48 +305,8 @@ final class SpeculativeTransaction {
 
   // ---- not running, on the service's thread -------------------------------------------------
 
-  /**
-   * The run to go on with, if it has done what the claims begin with, with the same results and
-   * without any failure; null if the order has to find out by itself.
-   */
-  TransactionRun continuedOrNull(List<SqlCommand.Claim> claims) {
-    if (dead || restart || run.hasEverFailed() || steps.size() != run.steps()) {
-      return null;
-    }
-    if (steps.size() > claims.size()) {
-      return null;
-    }
-    for (int i = 0; i < steps.size(); i++) {
-      SqlCommand.Claim claim = claims.get(i);
-      if (!Arrays.equals(hashes.get(i), claim.hash()) || !isSame(steps.get(i), claim.step())) {
-        return null;
-      }
-    }
-    return run;
-  }
-
-  private static boolean isSame(SqlStep one, SqlStep other) {
-    return one == other || Arrays.equals(StepBytes.of(one), StepBytes.of(other));
-  }
-
-  /** The locks that its steps have taken here. */
-  Set<RowLock> locks() {
-    return run.runner().locks();
-  }
-
   Beginning beginning() {
     return beginning;
-  }
-
-  /** What it did is undone, and its locks are free; the snapshot stays. */
-  void undo() {
-    undone = true;
-    try {
-      beginning.transaction.rewind();
-    } catch (SQLException e) {
-      // The engine has undone it before, and holds the snapshot elsewhere.
-      LOG.debug("{} was undone by its engine", key, e);
-    }
   }
 
   void rollback() {

@@ -77,7 +77,7 @@ final class SqlEndpoint implements ClientListener.Handler {
   @Override
   public void onMessage(ClientConnection connection, byte[] message) {
     UUID client = uuid(connection.client());
-    // A step can change rows only in a transaction whose beginning the group has admitted.
+
     if (!rights.of(connection).mayRead()) {
       connection.close();
       return;
@@ -96,18 +96,6 @@ final class SqlEndpoint implements ClientListener.Handler {
     }
     if (decoded instanceof SessionMessage.Operation operation) {
       speculation.operation(client, operation, message.length, answersTo(connection));
-    } else if (decoded instanceof SessionMessage.Confirm confirm) {
-      speculation.confirm(client, confirm);
-
-    } else if (decoded instanceof SessionMessage.Vouch vouch) {
-      SpeculativeTransaction.Trial trial = speculation.trialOrNull(client, vouch);
-      if (trial != null) {
-        byte[] signature = verification.vouch(client, trial);
-        send(
-            connection,
-            new SessionMessage.Voucher(
-                vouch.transaction(), vouch.attempt(), trial.digest(), signature));
-      }
     } else if (decoded instanceof SessionMessage.Cancel cancel) {
       speculation.cancel(client, cancel.transaction());
     } else if (decoded instanceof SessionMessage.End end) {
@@ -136,6 +124,7 @@ final class SqlEndpoint implements ClientListener.Handler {
           new WorkspaceTask(
               request,
               bytes,
+              rights.of(connection).mayDefine(),
               reply -> {
                 SessionMessage.Answer passed = answersPass.apply(reply.answer());
                 if (passed != null) {
@@ -148,11 +137,7 @@ final class SqlEndpoint implements ClientListener.Handler {
               }));
     } else if (message instanceof CommitteeMessage.Inquiry inquiry) {
       report(connection, inquiry.number());
-    } else if (message instanceof CommitteeMessage.Drain drain
-        && rights.of(connection).mayWrite()) {
-      workspaces.drain(
-          new TransactionKey(uuid(connection.client()), drain.transaction()),
-          () -> report(connection, drain.number()));
+
     } else if (message instanceof CommitteeMessage.Listen listen) {
       if (workspaces.standing() != null) {
         speculation

@@ -36,16 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicated service: begins transactions, commits those whose results the group finds too, and
- * keeps what the group knows of its databases (Byzantium, thesis section 6.1). All methods belong
- * to the service's thread.
- *
- * <p>A transaction's snapshot is fixed where its BEGIN is ordered. Its steps come to {@link
- * Speculation}, and again with its COMMIT. A replica that has done just these steps with just these
- * results commits what it has; any other does them now, on the same snapshot, with nothing in the
- * way. Both come to the same: what a transaction reads follows from its snapshot, and what it
- * writes nobody else has written since, or the engine would have refused it. Steps whose results no
- * lock guards are done again by all.
+ * The replicated service: commits the transactions that committees have run in their {@link
+ * Workspaces}, and keeps what the group knows of its databases. All methods belong to the service's
+ * thread.
  *
  * <p>Its replies vary, with the engine's messages and while a database is broken. {@link Outcomes}
  * and {@link Verification} compare what counts.
@@ -89,7 +82,8 @@ public final class SqlService
   private final Outcomes outcomes;
   private final SqlSettings settings;
   private final TrialLoads trials;
-  private Supplier<Path> folder = () -> Path.of(System.getProperty("java.io.tmpdir"));
+
+  private Supplier<Path> trialFolder = () -> Path.of(System.getProperty("java.io.tmpdir"), "trial");
   private Supplier<LoadedCheckpoint> keeping = () -> null;
   private volatile LoadedCheckpoint loadedOrNull;
 
@@ -197,7 +191,7 @@ public final class SqlService
   /** A direct query starts a trial load, which costs as much as a restart. */
   @Override
   public List<Need> needs(byte[] command, CallKind kind) {
-    return kind == CallKind.DIRECT ? List.of(Need.all(Need.WRITE)) : commands.needs(command);
+    return kind == CallKind.DIRECT ? List.of(Need.all(Need.WRITE)) : CommandNeeds.of(command);
   }
 
   @Override
@@ -227,7 +221,7 @@ public final class SqlService
     public void verify(long position, UUID client) {
       // Who asks again and again is answered by fewer replicas, or none.
       if (speculation.isVerified() && verification.hasRoom(client)) {
-        EngineTransaction reader = database.begin("", Engine.Patience.SHORT);
+        EngineTransaction reader = database.begin("", Engine.Patience.UNLIMITED);
         verification.begin(position, client, reader, database.tables(), SqlService.this::onBroken);
       }
     }
@@ -280,6 +274,11 @@ public final class SqlService
   // ---- verification -------------------------------------------------------------------------
 
   private SqlReply repair(SqlCommand.Repair repair) {
+    if (verification.isReading()) {
+      speculation
+          .workspaces()
+          .endDefinitions(); // the judgement waits for a digest, and that for their locks
+    }
     Verification.Judgement judgement = verification.judge(repair, commands.state().members);
     if (judgement.diverged() && !diverged) {
       diverged = true;
@@ -330,12 +329,12 @@ public final class SqlService
 
   /** Gives it a folder. */
   void keepIn(Supplier<Path> place, long trialBytesMin) {
-    folder = place;
+    trialFolder = () -> place.get().resolve("trial");
     keeping = () -> new LoadedCheckpoint(place.get().resolve("loadable"), trialBytesMin);
   }
 
   void openTrials() {
-    trials.open(folder.get().resolve("trial"));
+    trials.open(trialFolder.get());
   }
 
   /** Loads a checkpoint into a service of its own on another engine. Any thread. */
@@ -362,7 +361,7 @@ public final class SqlService
                 silent,
                 outcomes.withoutFile());
         InputStream in = new BufferedInputStream(Files.newInputStream(checkpoint))) {
-      trial.folder = checkpoint::getParent;
+
       trial.database.setLocale(database.locale());
       trial.restore(in);
 
@@ -418,12 +417,9 @@ public final class SqlService
       throw new IllegalStateException("the database does not work, so there is no state");
     }
     try {
-      return commands.snapshot(folder);
+      return commands.snapshot();
     } catch (DatabaseBroken e) {
       onBroken(e);
-      throw e;
-    } catch (UnreproducibleException e) {
-      onBroken(new DatabaseBroken("a lease cannot be repeated", e));
       throw e;
     }
   }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All that the order needs to know of one statement that a committee has run.
@@ -21,9 +22,10 @@ import org.jspecify.annotations.NullMarked;
  * @param showsEarlierHolders whether any conflicting lock since then counts, as at {@link
  *     Isolation#SNAPSHOT}
  * @param isChecked whether the engine has checked all constraints, also the deferred ones
- * @param hasOwnSettings whether a CHECK may have passed only under the settings of its session
- * @param lasting the text of a {@code SET CONSTRAINTS} or {@code LOCK TABLE}, or empty
+ * @param isDoubtful whether its rows may not be what the engine has checked: a CHECK may have
+ *     passed only under the settings of its session, or a function may have forged them
  * @param tables those whose rows it has written, as {@link RowLock}s name them
+ * @param steady the tables that no commit may have written since its version
  * @param changes with all its locks
  */
 @NullMarked
@@ -31,12 +33,13 @@ record StatementEffect(
     long version,
     boolean showsEarlierHolders,
     boolean isChecked,
-    boolean hasOwnSettings,
-    String lasting,
+    boolean isDoubtful,
     Set<String> tables,
+    Set<String> steady,
     RowChanges changes,
-    List<Notification> notifications) {
-  private static final int TEXT_BYTES_MAX = 1 << 20;
+    List<Notification> notifications,
+    @Nullable LoggedStatement statement) {
+  private static final int NAME_BYTES_MAX = 4096;
 
   /** The tables that it has written or locked. */
   Set<String> usedTables() {
@@ -45,54 +48,64 @@ record StatementEffect(
     return used;
   }
 
-  /** The version comes first, because clients compare effects without it. */
+  boolean logs(LoggedStatement.Kind kind) {
+    return statement != null && statement.kind() == kind;
+  }
+
+  /** Whether every replica executes its statement at the commit. */
+  boolean isExecuted() {
+    return logs(LoggedStatement.Kind.DEFINITION) || logs(LoggedStatement.Kind.CHANGE);
+  }
+
   byte[] encode() {
     ByteWriter out =
-        new ByteWriter()
-            .i64(version)
-            .flag(showsEarlierHolders)
-            .flag(isChecked)
-            .flag(hasOwnSettings)
-            .text(lasting)
-            .i32(tables.size());
-    new TreeSet<>(tables).forEach(out::text);
+        new ByteWriter().i64(version).flag(showsEarlierHolders).flag(isChecked).flag(isDoubtful);
+    for (Set<String> names : List.of(tables, steady)) {
+      out.i32(names.size());
+      new TreeSet<>(names).forEach(out::text);
+    }
     out.bytes(changes.encode()).i32(notifications.size());
     notifications.forEach(each -> each.write(out));
+    out.flag(statement != null);
+    if (statement != null) {
+      statement.write(out);
+    }
     return out.toByteArray();
   }
 
   static List<StatementEffect> of(Certificate certificate) throws RefusedException {
     List<StatementEffect> effects = new ArrayList<>();
     for (byte[] each : certificate.effects()) {
-      effects.add(decode(new ByteReader(each)));
+      ByteReader in = new ByteReader(each);
+      effects.add(
+          new StatementEffect(
+              in.i64(),
+              in.flag(),
+              in.flag(),
+              in.flag(),
+              names(in),
+              names(in),
+              RowChanges.decode(in.bytes(Integer.MAX_VALUE)),
+              notifications(in),
+              in.flag() ? LoggedStatement.read(in) : null));
+      in.end();
     }
     return effects;
   }
 
-  private static StatementEffect decode(ByteReader in) throws RefusedException {
-    long version = in.i64();
-    boolean showsEarlierHolders = in.flag();
-    boolean isChecked = in.flag();
-    boolean hasOwnSettings = in.flag();
-    String lasting = in.string(TEXT_BYTES_MAX);
-    Set<String> tables = new TreeSet<>();
+  private static Set<String> names(ByteReader in) throws RefusedException {
+    Set<String> names = new TreeSet<>();
     for (int i = in.count(Integer.BYTES); i > 0; i--) {
-      tables.add(in.string(TEXT_BYTES_MAX));
+      names.add(in.string(NAME_BYTES_MAX));
     }
-    RowChanges changes = RowChanges.decode(in.bytes(Integer.MAX_VALUE));
+    return names;
+  }
+
+  private static List<Notification> notifications(ByteReader in) throws RefusedException {
     List<Notification> notifications = new ArrayList<>();
     for (int i = in.count(2 * Long.BYTES); i > 0; i--) {
       notifications.add(Notification.read(in));
     }
-    in.end();
-    return new StatementEffect(
-        version,
-        showsEarlierHolders,
-        isChecked,
-        hasOwnSettings,
-        lasting,
-        tables,
-        changes,
-        notifications);
+    return notifications;
   }
 }

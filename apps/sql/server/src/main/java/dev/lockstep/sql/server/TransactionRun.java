@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.DrawnId;
 import dev.lockstep.sql.message.Ordering;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlResult;
@@ -16,9 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Does the steps of one transaction, in such a way that all engines behave alike: after a failure
- * nothing is done until the transaction is rolled back, to a savepoint or as a whole. One thread at
- * a time.
+ * Does the steps of one transaction that only reads: after a failure nothing is done until the
+ * transaction is rolled back, to a savepoint or as a whole. One thread at a time.
  */
 final class TransactionRun {
   /** It could not be done, for a reason that has to do with this replica only. */
@@ -36,18 +34,9 @@ final class TransactionRun {
     }
   }
 
-  /** Where a run stands in relation to the order. */
-  enum Role {
-    READ_ONLY,
-    /** Ahead of the order; its results are the claims of a commit. */
-    SPECULATIVE,
-    ORDERED
-  }
-
   private final Database database;
   private final EngineTransaction transaction;
   private String schema;
-  private final boolean readOnly;
 
   private final StepRunner runner;
 
@@ -57,91 +46,24 @@ final class TransactionRun {
   private final List<String> savepoints = new ArrayList<>();
 
   private boolean failed;
-  private boolean everFailed;
-  private boolean hasFreedLocks;
+
   private int steps;
 
   TransactionRun(
       Database database,
       EngineTransaction transaction,
       String schema,
-      Plan.Circumstances circumstances,
-      Role role) {
+      Plan.Circumstances circumstances) {
     this.database = database;
     this.transaction = transaction;
     this.schema = schema;
 
-    readOnly = role == Role.READ_ONLY;
-    runner = new StepRunner(database, transaction, circumstances, role);
-
-    export = new Export(database, transaction, role);
+    runner = new StepRunner(database, transaction, circumstances);
+    export = new Export(database, transaction);
   }
 
   EngineTransaction transaction() {
     return transaction;
-  }
-
-  /** Whether it awaits a rollback. */
-  boolean isFailed() {
-    return failed;
-  }
-
-  /** Whether any step has failed. */
-  boolean hasEverFailed() {
-    return everFailed;
-  }
-
-  /** Whether a step may have changed something. */
-  boolean hasChanged() {
-    return runner.hasChanged();
-  }
-
-  /**
-   * Whether a result rests on rows that are not locked and not read from the snapshot: done later,
-   * the step may come to something else.
-   */
-  boolean isUnguarded() {
-    return hasFreedLocks || runner.isUnguarded();
-  }
-
-  StepRunner runner() {
-    return runner;
-  }
-
-  String schema() {
-    return schema;
-  }
-
-  /** Counts a step that replicas have vouched for and that is not executed here. */
-  void skip() {
-    steps++;
-  }
-
-  /** Fails it for good, and frees its locks. */
-  void abort() throws SQLException {
-    failed = true;
-    everFailed = true;
-    savepoints.clear();
-    transaction.rewind();
-  }
-
-  /** Steps done. */
-  int steps() {
-    return steps;
-  }
-
-  /** Takes given values, and asks for them where there are none. */
-  static List<Long> givenIds(List<String> sources, List<DrawnId> given) throws RefusedSql {
-    if (sources.isEmpty()) {
-      return List.of();
-    }
-    if (given.isEmpty()) {
-      return null;
-    }
-    if (!given.stream().map(DrawnId::source).toList().equals(sources)) {
-      throw Refusals.of("22023", "the values that were reserved are not those that are drawn");
-    }
-    return given.stream().map(DrawnId::value).toList();
   }
 
   /**
@@ -150,12 +72,10 @@ final class TransactionRun {
    * @throws Disturbed if a lock or memory was not to be had, or somebody cancelled it
    * @throws DatabaseBroken if the database does not work
    */
-  StepResult next(SqlStep step, Ids ids) throws Disturbed {
+  StepResult next(SqlStep step) throws Disturbed {
     try {
-      StepResult result = attempt(step, ids);
-      if (!result.needsValues()) {
-        steps++;
-      }
+      StepResult result = attempt(step);
+      steps++;
       if (result.failureOrNull() != null) {
         fail(result.failureOrNull());
       }
@@ -165,6 +85,8 @@ final class TransactionRun {
       return fail(e.failure());
     } catch (SQLException e) {
       return failed(e);
+    } catch (Database.Disturbed e) {
+      return failed(e.failure());
     } catch (DatabaseBroken e) {
       throw e;
     } catch (OutOfMemoryError e) {
@@ -173,20 +95,6 @@ final class TransactionRun {
       // A value that cannot be sent, or a driver that stumbles: the same on all replicas.
       steps++;
       return fail(stumbled(e));
-    }
-  }
-
-  /**
-   * After the last step: checks constraints that were deferred.
-   *
-   * @return why it cannot be committed; null if it can
-   */
-  SqlFailure finish() throws Disturbed {
-    try {
-      transaction.checkDeferred();
-      return null;
-    } catch (SQLException e) {
-      return failed(e).failureOrNull();
     }
   }
 
@@ -210,7 +118,7 @@ final class TransactionRun {
 
   private Disturbed disturbed(FailureKind kind, Throwable why) {
     failed = true;
-    everFailed = true;
+
     return new Disturbed(kind, String.valueOf(why.getMessage()));
   }
 
@@ -231,11 +139,11 @@ final class TransactionRun {
 
   private StepResult fail(SqlFailure failure) {
     failed = true;
-    everFailed = true;
+
     return new StepResult.Failed(failure);
   }
 
-  private StepResult attempt(SqlStep step, Ids ids) throws SQLException, RefusedSql, Disturbed {
+  private StepResult attempt(SqlStep step) throws SQLException, RefusedSql, Disturbed {
     if (step instanceof SqlStep.Savepoint savepoint) {
       return savepoint(savepoint);
     }
@@ -245,7 +153,7 @@ final class TransactionRun {
     }
     if (step instanceof SqlStep.Checked checked) {
       String request = Export.requestOf(step);
-      return request == null ? runner.run(schema, checked, steps, ids) : export.answer(request);
+      return request == null ? runner.run(schema, checked, steps) : export.answer(request);
     }
     if (step instanceof SqlStep.Execute || step instanceof SqlStep.Batch) {
       throw Refusals.of("08P01", "the statement lacks its clock and its limit on rows");
@@ -256,9 +164,7 @@ final class TransactionRun {
       schema = use.schema();
       return counted(0);
     }
-    if (!readOnly) {
-      return new StepResult.Failed("0A000", "questions are asked outside of transactions");
-    }
+
     return new StepResult.Described(
         Descriptions.of(database, transaction, schema, ((SqlStep.Describe) step).sql()));
   }
@@ -284,7 +190,7 @@ final class TransactionRun {
     }
     if (back) {
       transaction.rollbackTo(savepoint.name());
-      hasFreedLocks = true;
+
       failed = false;
     } else {
       transaction.release(savepoint.name());

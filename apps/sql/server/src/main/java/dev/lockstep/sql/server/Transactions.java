@@ -3,62 +3,39 @@ package dev.lockstep.sql.server;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.Certificate;
-import dev.lockstep.sql.message.ExportRequest;
 import dev.lockstep.sql.message.Notification;
 import dev.lockstep.sql.message.SqlCommand;
-import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.message.SqlStep;
-import dev.lockstep.sql.message.StepResult;
-import dev.lockstep.sql.server.determinism.Plan;
-import dev.lockstep.sql.server.determinism.Refusals;
-import dev.lockstep.sql.server.determinism.RefusedSql;
-import dev.lockstep.sql.server.engine.Engine;
-import dev.lockstep.sql.server.engine.EngineTransaction;
-import dev.lockstep.sql.server.engine.RowLock;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Begins and commits transactions, and changes the schema, in the order. Service thread only. */
+/** Commits transactions in the order. One serves one command. Service thread only. */
 @NullMarked
 final class Transactions {
-  static final SqlReply UNAPPLIED =
-      SqlReply.Failed.of(
-          "0A000",
-          "the rows that a statement wrote cannot be written again in UTC and with the default settings, as a checkpoint would load them; make the table's constraints independent of settings, or use plain INSERT, UPDATE and DELETE");
-
   private final Database database;
   private final Speculation speculation;
   private final Verification verification;
-  private final OpenTransactions open;
   private final Bases bases;
   private final ReplicatedState state;
   private final Mastership mastership;
-  private final @Nullable SchemaLease lease;
   private long outcome = Outcomes.NOTHING;
   private long rows;
+  private boolean hasRetiredBases;
 
-  /** For one command. */
   Transactions(
       Speculation speculation,
       Verification verification,
-      OpenTransactions open,
       Bases bases,
       ReplicatedState state,
-      Mastership mastership,
-      @Nullable SchemaLease lease) {
-    this.lease = lease;
+      Mastership mastership) {
     database = speculation.database();
     this.speculation = speculation;
     this.verification = verification;
-    this.open = open;
     this.bases = bases;
     this.state = state;
     this.mastership = mastership;
@@ -74,39 +51,26 @@ final class Transactions {
     return rows;
   }
 
-  void changed(Effect effect, long now) {
-    state.version++;
-    outcome = Outcomes.committed(effect.checksum());
-    rows = Math.max(effect.rows(), effect.locks().size());
-    database.locks().add(effect.locks(), state.version);
-    state.changedMicros = now;
-    lastingly(history -> history.add(effect.locks(), state.version, effect.tenure()));
-  }
-
-  /** What happens within a lease counts only when that is committed. */
-  private void lastingly(Consumer<CommitHistory> change) {
-    if (lease != null) {
-      lease.atCommit(() -> change.accept(database.history()));
-    } else {
-      change.accept(database.history());
+  SqlReply publish(SqlCommand.Part part, MessageContext context) throws RefusedException {
+    SqlCommand whole = joined(part, context);
+    if (whole == null) {
+      return state.parts.has(context.client(), part)
+          ? new SqlReply.Done()
+          : new SqlReply.Deferred();
     }
+    return whole instanceof SqlCommand.Publish command && command.defines() == part.defines()
+        ? publish(command, context)
+        : SqlReply.Failed.of("08P01", "only a commit comes in parts, which ask for its rights");
   }
 
-  SqlReply publish(SqlCommand.Part part, MessageContext context) {
-    try {
-      byte[] whole = state.parts.add(context.client(), part, context.timestampMicros());
-      if (whole == null || whole.length == 0) {
-        return whole == null ? new SqlReply.Deferred() : new SqlReply.Done();
-      }
-      return SqlCommand.decode(whole) instanceof SqlCommand.Publish command
-          ? publish(command, context)
-          : SqlReply.Failed.of("08P01", "only a commit comes in parts");
-    } catch (RefusedException e) {
-      return OrderedCommands.malformed(e);
-    }
+  /** Null until the last part. Its bytes are not kept beside the command. */
+  private @Nullable SqlCommand joined(SqlCommand.Part part, MessageContext context)
+      throws RefusedException {
+    byte[] whole = state.parts.add(context.client(), part, context.timestampMicros());
+    return whole == null || whole.length == 0 ? null : SqlCommand.decode(whole);
   }
 
-  SqlReply publish(SqlCommand.Publish command, MessageContext context) {
+  SqlReply publish(SqlCommand.Publish command, MessageContext context) throws RefusedException {
     Certificate certificate = command.certificate();
     Workspace workspace =
         speculation
@@ -114,7 +78,7 @@ final class Transactions {
             .seize(new TransactionKey(context.client(), certificate.transaction()));
     try {
       if (certificate.effects().isEmpty()
-          || (lease == null && !Arrays.equals(certificate.previous(), Certificate.start()))) {
+          || !Arrays.equals(certificate.previous(), Certificate.start())) {
         return SqlReply.Failed.of("08P01", "a commit carries all effects of its transaction");
       } else if (!verification.isCertified(
           context.client(), certificate, context.instance(), state.members)) {
@@ -125,32 +89,10 @@ final class Transactions {
                 mastership.replace(replica, context.client(), context.timestampMicros()));
         return Publication.PASSED;
       }
-      Publication publication = new Publication(speculation, command, lease != null);
-      SqlReply failure = publication.commit(workspace, state.version + 1);
-      if (failure != null) {
-        return failure;
-      }
-      Effect effect = publication.effect();
-      changed(effect, context.timestampMicros());
-      // Replicas have updated these rows, or removed and inserted them. Their engines would treat a
-      // transaction on an ordered snapshot differently.
-      database
-          .locks()
-          .add(
-              effect.locks().stream()
-                  .filter(lock -> lock.mode() == RowLock.Mode.WRITE)
-                  .map(lock -> new RowLock(lock.table(), lock.key(), RowLock.Mode.UPDATE))
-                  .collect(Collectors.toSet()),
-              state.version);
-      lastingly(history -> history.addPublished(publication.serializedTables(), state.version));
-      if (lease != null) {
-        lease.notifications().addAll(publication.notifications());
-      } else {
-        send(publication.notifications());
-      }
-      return new SqlReply.Committed(state.version);
-    } catch (RefusedException e) {
-      return OrderedCommands.malformed(e);
+      Publication publication = new Publication(speculation, command);
+      return publication.defines() && !command.defines()
+          ? SqlReply.Failed.of("08P01", "a commit that changes the schema must ask for that right")
+          : commit(publication, workspace, context.timestampMicros());
     } finally {
       if (workspace != null) {
         workspace.end();
@@ -158,8 +100,35 @@ final class Transactions {
     }
   }
 
+  private SqlReply commit(Publication publication, @Nullable Workspace workspace, long now) {
+    SqlReply failure = publication.refusal();
+    failure =
+        failure != null
+            ? failure
+            : publication.commit(workspace, state.version + 1, this::retireBases);
+    if (failure == null) {
+      state.version++;
+      state.changedMicros = now;
+      outcome = Outcomes.committed(publication.checksum());
+      rows = publication.rows();
+      publication.addTo(database.history(), state.version);
+      send(publication.notifications());
+    }
+    if (hasRetiredBases) {
+      bases.begin(state);
+    }
+    return failure != null ? failure : new SqlReply.Committed(state.version);
+  }
+
+  /** A definition can change what older snapshots see. */
+  private void retireBases() {
+    bases.retireAndAwait();
+    verification.awaitReaders();
+    hasRetiredBases = true;
+  }
+
   /** As in PostgreSQL, a transaction sends equal notifications once. */
-  void send(List<Notification> notifications) {
+  private void send(List<Notification> notifications) {
     if (!notifications.isEmpty()) {
       Set<Notification> distinct = new LinkedHashSet<>(notifications);
       database.notifications().add(state.notified, distinct);
@@ -170,204 +139,13 @@ final class Transactions {
   SqlReply pin(TransactionKey key, int attempt, long now) {
     try {
       if (attempt == SqlCommand.Pin.SNAPSHOT) {
-        speculation.workspaces().pin(key, state.version, lease != null);
-      } else if (lease == null) {
+        speculation.workspaces().pin(key, state.version);
+      } else {
         speculation.workspaces().start(key, attempt, state.version);
       }
     } catch (SQLException e) {
       throw new DatabaseBroken("no transaction can be begun", e);
     }
     return new SqlReply.Pinned(mastership.standing(now));
-  }
-
-  Sequences numbers() {
-    return database.sequences();
-  }
-
-  private static SqlReply noSchema(String name) {
-    return new SqlReply.Failed(Refusals.noSchema(name).failure());
-  }
-
-  SqlReply begin(TransactionKey key, String schema, Plan.Circumstances circumstances, long now) {
-    if (bases.isDraining()) {
-      return new SqlReply.Deferred();
-    }
-    if (open.get(key) != null) {
-      return SqlReply.Failed.of("25001", "the transaction has begun already");
-    }
-    if (!database.hasSchema(schema)) {
-      return noSchema(schema);
-    }
-    SqlReply refusal = open.refusal(key.client());
-    if (refusal != null) {
-      return refusal;
-    }
-    speculation.endRead(key); // nobody could end one whose name is taken
-
-    EngineTransaction transaction = database.begin(schema, Engine.Patience.LONG);
-    SpeculativeTransaction.Beginning beginning =
-        new SpeculativeTransaction.Beginning(
-            key, transaction, schema, circumstances, false, state.version, state.commands);
-    open.add(key, new OpenTransactions.Open(speculation.begin(beginning), now));
-    return new SqlReply.Begun(now, mastership.master(), state.epoch);
-  }
-
-  SqlReply commit(TransactionKey key, SqlCommand.Commit command, MessageContext context) {
-    long now = context.timestampMicros();
-    OpenTransactions.Open ending = open.get(key);
-    if (ending == null) {
-      return new SqlReply.Failed(SpeculativeTransaction.ENDED.failure());
-    }
-    SpeculativeTransaction.Beginning beginning = ending.transaction().beginning();
-    // Under a lease, the only connection is not free for an analysis yet.
-    boolean vouched =
-        state.grant != null
-            || !command.written().isEmpty()
-            || !Weights.areLimited(database, beginning.schema(), command.claims());
-    if (vouched
-        && !verification.isVouchedFor(
-            key.client(), beginning.position(), command, context.instance(), state.members)) {
-      return new SqlReply.Failed(SqlFailure.untried());
-    }
-    open.seize(ending);
-    Commit commit =
-        new Commit(
-            database,
-            speculation,
-            ending.transaction(),
-            command,
-            vouched,
-            ending.version() != state.version);
-    database.locks().announce(ending.transaction().locks());
-    Commit.Verdict verdict = commit.carryOut();
-    if (verdict == Commit.Verdict.FALSE) {
-      // Somebody lies: the master, or this client. It is believed as often as others are.
-      mastership.suspect(key.client(), now);
-    }
-    if (verdict == Commit.Verdict.CONFLICT) {
-      state.interruptions.add(key, beginning.circumstances());
-    } else if (verdict == Commit.Verdict.CHANGED) {
-      changed(commit.effect(), now);
-    }
-    database.locks().announce(Set.of());
-    if (verdict == Commit.Verdict.UNAPPLIED) {
-      return UNAPPLIED;
-    }
-    return verdict.failureOrNull() == null
-        ? new SqlReply.Committed(state.version)
-        : new SqlReply.Failed(verdict.failureOrNull());
-  }
-
-  SqlReply executeNow(SqlCommand.ExecuteNow execute, Plan.Circumstances circumstances) {
-    if (!database.hasSchema(execute.schema())) {
-      return noSchema(execute.schema());
-    }
-    SqlStep step =
-        execute.step() instanceof SqlStep.Checked checked ? checked.step() : execute.step();
-    if (step instanceof SqlStep.Execute only) {
-      try {
-        SchemaChanges changes = new SchemaChanges(database, state);
-        SchemaChanges.Prepared definition =
-            changes.prepare(execute.schema(), only.statement().sql(), circumstances);
-        if (definition != null) {
-
-          return define(changes, definition, circumstances.timestampMicros());
-        }
-      } catch (RefusedSql e) {
-        return new SqlReply.Failed(e.failure());
-      } catch (DatabaseBroken e) {
-        throw e;
-      } catch (RuntimeException | StackOverflowError e) {
-        return new SqlReply.Failed(TransactionRun.stumbled(e));
-      }
-    }
-    if (!Weights.isLimited(database, execute.schema(), execute.step())) {
-      return new SqlReply.Failed(SqlFailure.untried());
-    }
-    Immediate immediate =
-        new Immediate(database, speculation, numbers(), execute.schema(), circumstances);
-    StepResult result = immediate.carryOut(execute.step());
-    if (immediate.hasChanged()) {
-      changed(immediate.effect(), circumstances.timestampMicros());
-    }
-    // An error may name the first bad row, and replies must be equal. The master's alone will do.
-    return result.failureOrNull() == null
-            || ExportRequest.isOfSequences(Export.requestOf(execute.step()))
-            || Weights.failsAlike(database, execute.schema(), step)
-        ? new SqlReply.Result(result)
-        : new SqlReply.Failed(SqlFailure.untried());
-  }
-
-  /**
-   * Tables change while nobody uses them: all open transactions are rolled back, on all replicas.
-   */
-  private SqlReply define(SchemaChanges changes, SchemaChanges.Prepared definition, long now) {
-    boolean isAlone = state.grant == null;
-    if (isAlone) {
-      endAll();
-    }
-    speculation.abandonSpared();
-    SqlReply reply = new SqlReply.Result(Immediate.NOTHING_DONE);
-    try {
-      definition.make();
-      changed(Effect.NONE, now);
-      lastingly(history -> history.addDefinition(state.version));
-    } catch (RefusedSql e) {
-      reply = new SqlReply.Failed(e.failure());
-    } catch (DatabaseBroken e) {
-      throw e;
-    } catch (SQLException e) {
-      if (!failsEverywhere(e)) {
-        throw new DatabaseBroken("a definition failed", e);
-      }
-      reply =
-          SqlReply.Failed.of(
-              e.getSQLState() == null ? "42000" : e.getSQLState(), String.valueOf(e.getMessage()));
-    } catch (RuntimeException | StackOverflowError e) {
-      reply = new SqlReply.Failed(TransactionRun.stumbled(e));
-    }
-    changes.settle();
-    if (isAlone) {
-      bases.begin(state);
-    }
-    return reply;
-  }
-
-  /**
-   * Whether the failure of a definition is its result. Otherwise the other replicas may have made
-   * it, so this one must start again.
-   */
-  private boolean failsEverywhere(SQLException failure) {
-    return switch (database.engine().kindOf(failure)) {
-      case STATEMENT -> true;
-      case EXHAUSTED -> database.engine().isLockTableFull(failure);
-      case CONFLICT, LOCKED, CANCELLED, FATAL -> false;
-    };
-  }
-
-  /**
-   * Ends a transaction that is to be repeated. Returns its time and seed if they are known, or else
-   * the present ones.
-   */
-  Plan.Circumstances takeOver(TransactionKey key, Plan.Circumstances present) {
-    OpenTransactions.Open earlier = open.get(key);
-    if (earlier != null) {
-      state.interruptions.add(key, earlier.transaction().beginning().circumstances());
-      open.abandon(key);
-    }
-    return state.interruptions.take(key, present);
-  }
-
-  /** Ends those of clients, but for the snapshots that a lease spares. */
-  void endOpen() {
-    open.abandonAll();
-    speculation.abandonAll();
-  }
-
-  void endAll() {
-    open.interruptAll(state);
-    endOpen();
-    bases.retireAndAwait();
-    verification.awaitReaders();
   }
 }

@@ -7,7 +7,6 @@ import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlDigest;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.message.SqlVoucher;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.TableInfo;
 import java.io.IOException;
@@ -194,6 +193,10 @@ public final class Verification implements AutoCloseable {
     return Dump.sha256().digest(report.getBytes(StandardCharsets.UTF_8));
   }
 
+  synchronized boolean isReading() {
+    return !reading.isEmpty();
+  }
+
   /** Waits until no table is read. */
   synchronized void awaitReaders() {
     Monitors.await(this, reading::isEmpty);
@@ -242,19 +245,6 @@ public final class Verification implements AutoCloseable {
         .count();
   }
 
-  /** Vouches that steps of a transaction were done here. Any thread. */
-  byte[] vouch(UUID client, SpeculativeTransaction.Trial trial) {
-    return signer.sign(SqlVoucher.statement(cluster, client, trial.position(), trial.digest()));
-  }
-
-  /** Whether a correct replica vouches for the steps of a transaction that began there. */
-  boolean isVouchedFor(
-      UUID client, long position, SqlCommand.Commit commit, long instance, Members members) {
-    byte[] digest = SqlVoucher.digest(commit.transaction(), commit.claims());
-    byte[] statement = SqlVoucher.statement(clusterAt.apply(instance), client, position, digest);
-    return valid(statement, commit.vouchers(), members) > members.faults();
-  }
-
   /** Says that a transaction's statements have had certain effects here. Any thread. */
   Endorsement endorse(UUID client, long transaction, byte[] digest, long tenure) {
     return new Endorsement(
@@ -288,13 +278,13 @@ public final class Verification implements AutoCloseable {
 
   /** Says which locale this replica's database has. */
   byte[] signLocale(byte[] digest) {
-    return signer.sign(SqlVoucher.locale(cluster, digest));
+    return signer.sign(SqlCommand.RecordLocale.statement(cluster, digest));
   }
 
   /** Whether all members but f have a locale. */
   boolean isCommon(SqlCommand.RecordLocale locale, Members members, long instance) {
     return valid(
-            SqlVoucher.locale(clusterAt.apply(instance), locale.digest()),
+            SqlCommand.RecordLocale.statement(clusterAt.apply(instance), locale.digest()),
             locale.signatures(),
             members)
         >= members.size() - members.faults();

@@ -5,16 +5,13 @@ import dev.lockstep.sql.message.CommitteeMessage.Header;
 import dev.lockstep.sql.message.CommitteeMessage.Position;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import dev.lockstep.sql.server.engine.PostgresWorkspaces;
-import dev.lockstep.sql.server.engine.SequenceState;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -25,17 +22,16 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class Workspace {
-  /** The transaction after one more effect, with the sequences that it has set. */
+  /** The transaction after one more effect. */
   @SuppressWarnings("ArrayRecordComponent")
-  private record Link(byte[] digest, Map<String, SequenceState> sequences) {}
+  private record Link(byte[] digest, WorkspaceSchema schema) {}
 
   /** Each depth makes another text of a statement for the engine to prepare. */
   private static final int DEPTH_AHEAD_MAX = 8;
 
   private final PostgresWorkspaces engines;
   private final WorkspaceHost host;
-  private final List<Link> chain =
-      new ArrayList<>(List.of(new Link(Certificate.start(), Map.of())));
+  private final List<Link> chain = new ArrayList<>();
 
   /** For each savepoint in the engine, how many effects came before it. */
   private final List<Integer> savepoints = new ArrayList<>();
@@ -53,8 +49,12 @@ final class Workspace {
 
   private long aliveNanos = System.nanoTime();
 
-  Workspace(PostgresWorkspaces engines, WorkspaceHost host) {
-    this.engines = engines;
+  /** Since when its effects include a definition; null while they do not. */
+  private volatile @Nullable Long definingSinceNanos;
+
+  Workspace(Database database, WorkspaceHost host) {
+    engines = database.workspaces();
+    chain.add(new Link(Certificate.start(), WorkspaceSchema.of(database)));
     this.host = host;
   }
 
@@ -81,8 +81,14 @@ final class Workspace {
     return chain.get(count()).digest;
   }
 
-  Map<String, SequenceState> sequences() {
-    return chain.get(count()).sequences;
+  WorkspaceSchema schema() {
+    return chain.getLast().schema;
+  }
+
+  /** For how long its effects have included a definition. Any thread. */
+  long definingNanos(long now) {
+    Long since = definingSinceNanos;
+    return since == null ? 0 : now - since;
   }
 
   boolean mayHoldLocks() {
@@ -212,17 +218,16 @@ final class Workspace {
     int depth = savepoints.size() - 1;
     Objects.requireNonNull(engine).rollBackTo(depth);
     chain.subList(savepoints.get(depth) + 1, chain.size()).clear();
+    definingSinceNanos = schema().isChanged() ? definingSinceNanos : null;
   }
 
   /** Adds the effect of the statement that was just run, or whose rows were written. */
-  void add(byte[] effect, Map<String, SequenceState> set, boolean wasRestored) {
-    Map<String, SequenceState> sequences = sequences();
-    if (!set.isEmpty()) {
-      sequences = new TreeMap<>(sequences);
-      sequences.putAll(set);
+  void add(byte[] effect, WorkspaceSchema schema, boolean wasRestored) {
+    if (schema.isChanged() && definingSinceNanos == null) {
+      definingSinceNanos = System.nanoTime();
     }
     tenure = count() == 0 ? host.tenure() : tenure;
-    chain.add(new Link(Certificate.link(digest(), effect), sequences));
+    chain.add(new Link(Certificate.link(digest(), effect), schema));
     lacksLocks |= wasRestored;
   }
 
@@ -270,6 +275,7 @@ final class Workspace {
   private void forget() {
     chain.subList(1, chain.size()).clear();
     savepoints.clear();
+    definingSinceNanos = null;
     lacksLocks = false;
   }
 }

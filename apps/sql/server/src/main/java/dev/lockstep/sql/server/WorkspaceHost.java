@@ -1,9 +1,9 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.Drawn;
 import java.security.SecureRandom;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -16,10 +16,11 @@ final class WorkspaceHost {
 
   private final Overlaps overlaps = new Overlaps();
   private final Set<Workspace> prepared = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger copies = new AtomicInteger();
+  private volatile long settled;
   private volatile long announced;
   private volatile long expected;
   private volatile long tenure = newTenure();
-  private volatile Drawn drawnInLease = Drawn.NONE;
 
   private static long newTenure() {
     return TENURES.nextLong() | 1;
@@ -40,6 +41,11 @@ final class WorkspaceHost {
     return announced;
   }
 
+  /** The same without that one. The {@link CommitHistory} has all these. */
+  long settled() {
+    return settled;
+  }
+
   /** The same with any commit that is under way. */
   long versionAtMost() {
     return expected;
@@ -50,16 +56,13 @@ final class WorkspaceHost {
     return prepared;
   }
 
-  Overlaps overlaps() {
-    return overlaps;
+  /** How many checkpoints are being written. */
+  AtomicInteger copies() {
+    return copies;
   }
 
-  /**
-   * The sequences that were drawn from within the schema lease, where only one session can have
-   * done that.
-   */
-  Drawn drawnInLease() {
-    return drawnInLease;
+  Overlaps overlaps() {
+    return overlaps;
   }
 
   /** A command begins that may lead to this version. */
@@ -73,10 +76,10 @@ final class WorkspaceHost {
   }
 
   /** A command is over. */
-  void settle(long version, Drawn drawn) {
+  void settle(long version) {
     announced = version;
     expected = version;
-    drawnInLease = drawn;
+    settled = version;
     overlaps.close();
   }
 }

@@ -14,8 +14,8 @@ import dev.lockstep.sql.message.CommitteeMessage.State;
 import dev.lockstep.sql.message.CommitteeMessage.Turn;
 import dev.lockstep.sql.message.Endorsement;
 import dev.lockstep.sql.message.Notes;
-import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.StepResult;
+import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import java.sql.SQLException;
@@ -71,6 +71,36 @@ final class WorkspaceRequest {
    * @param version see {@link WorkspaceStatement}
    */
   @Nullable Reply carryOut(long version) throws SQLException {
+    return ScopedValue.where(Database.ASKER, this::ask).call(() -> answer(version));
+  }
+
+  /** In the transaction's own session if it has one, so that the engine sees who waits for whom. */
+  private <T> T ask(String schema, PostgresWorkspace.Question<T> question) throws SQLException {
+    PostgresWorkspace own = workspace.engineOrNull();
+    PostgresWorkspace engine = own == null ? database.workspaces().open("", true) : own;
+    try {
+      return engine.ask(
+          schema,
+          request.work() instanceof Run run ? run.call().lockMillis() : RESTORE_LOCK_MILLIS,
+          workspace.schema().database().workspaces(),
+          transaction -> {
+            boolean hasBegun = task.begin(engine, WorkspaceTask.Waiting.PLAIN);
+            try {
+              return question.ask(transaction);
+            } finally {
+              if (hasBegun) {
+                task.end();
+              }
+            }
+          });
+    } finally {
+      if (own == null) {
+        engine.rollback();
+      }
+    }
+  }
+
+  private @Nullable Reply answer(long version) throws SQLException {
     Header header = request.header();
     boolean mayCommit =
         request.work() instanceof Restore
@@ -105,7 +135,7 @@ final class WorkspaceRequest {
       if (request.header().isAlone() && !request.header().isPinned()) {
         workspace.undoAll(); // with the snapshot of an earlier run
       }
-      Reply reply = new WorkspaceStatement(database, host, workspace, task, version).run();
+      Reply reply = new WorkspaceStatement(host, workspace, task, version).run();
       if (reply == null
           || run.turn() != Turn.CONFIRM
           || runs == SKIPPING_RUNS_MAX
@@ -154,20 +184,55 @@ final class WorkspaceRequest {
     }
     PostgresWorkspace engine =
         workspace.begin("", !request.header().isPinned(), request.from().savepoints());
-    engine.enter("", PostgresWorkspace.Context.waiting(RESTORE_LOCK_MILLIS));
     try {
       for (int i = 0; i < effects.size(); i++) {
-        StatementEffect effect = effects.get(i);
-        engine.transaction().control().apply(effect.changes());
-        if (!effect.lasting().isEmpty()) {
-          engine.transaction().execute(effect.lasting(), List.of(), 0, SqlStatement.Keys.NONE);
+        WorkspaceSchema schema = restore(effects.get(i), engine);
+        if (schema == null) {
+          workspace.undoStatement();
+          return State.GONE;
         }
-        workspace.add(certificate.effects().get(i), effect.changes().sequences(), true);
+        workspace.add(certificate.effects().get(i), schema, true);
       }
       return State.DONE;
-    } catch (SQLException e) {
+    } catch (SQLException | RefusedSql | Database.Disturbed e) {
       workspace.undoStatement();
-      return database.engine().kindOf(e) == Engine.FailureKind.LOCKED ? State.BLOCKED : State.GONE;
+      return e instanceof SQLException failure
+              && database.engine().kindOf(failure) == Engine.FailureKind.LOCKED
+          ? State.BLOCKED
+          : State.GONE;
+    }
+  }
+
+  /** Returns the schema after it; null if it does not come to the same here. */
+  private @Nullable WorkspaceSchema restore(StatementEffect effect, PostgresWorkspace engine)
+      throws SQLException, RefusedSql {
+    WorkspaceSchema schema = workspace.schema();
+    LoggedStatement statement = effect.statement();
+    engine.follow(schema.database().workspaces());
+    engine.enter("", PostgresWorkspace.Context.waiting(RESTORE_LOCK_MILLIS));
+    if (statement == null) {
+      engine.transaction().control().apply(effect.changes());
+      return schema.with(effect.changes().sequences());
+    } else if (statement.kind() != LoggedStatement.Kind.DEFINITION) {
+      return task.stoppable(
+              engine,
+              WorkspaceTask.Waiting.PLAIN,
+              () -> statement.execute(schema.database(), engine, RESTORE_LOCK_MILLIS))
+          ? schema
+          : null;
+    } else if (!database.sequenceLock().tryLock()) {
+      return null;
+    }
+    try {
+      return task.stoppable(
+          engine,
+          WorkspaceTask.Waiting.PLAIN,
+          () -> {
+            engine.lockSchema(true);
+            return schema.after(statement, engine, RESTORE_LOCK_MILLIS, schema.positions());
+          });
+    } finally {
+      database.sequenceLock().unlock();
     }
   }
 }

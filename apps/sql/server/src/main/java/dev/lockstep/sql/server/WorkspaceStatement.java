@@ -9,23 +9,27 @@ import dev.lockstep.sql.message.CommitteeMessage.State;
 import dev.lockstep.sql.message.CommitteeMessage.Turn;
 import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.DrawnId;
-import dev.lockstep.sql.message.DrawnRange;
 import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.Notes;
 import dev.lockstep.sql.message.Notification;
-import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SequenceMove;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
+import dev.lockstep.sql.server.WorkspaceTask.Waiting;
 import dev.lockstep.sql.server.determinism.Analysis;
+import dev.lockstep.sql.server.determinism.Definitions;
+import dev.lockstep.sql.server.determinism.Plan;
+import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.Trait;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import dev.lockstep.sql.server.engine.RowChanges;
+import dev.lockstep.sql.server.engine.RowLock;
 import dev.lockstep.sql.server.engine.SequenceState;
+import dev.lockstep.sql.server.engine.TransactionControl;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -34,7 +38,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -44,9 +50,15 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class WorkspaceStatement {
-
   private static final long SEQUENCE_POLL_MILLIS = 20;
+  private static final long SETTLE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+  /** One run of the step. Its reply is null if it has to be run again. */
+  private interface Attempt {
+    @Nullable Reply run() throws SQLException, RefusedSql;
+  }
+
+  private final WorkspaceSchema schema;
   private final Database database;
   private final WorkspaceHost host;
   private final Workspace workspace;
@@ -55,6 +67,7 @@ final class WorkspaceStatement {
   private final Run run;
   private final Call call;
   private final List<StepResult> results = new ArrayList<>();
+  private final Set<Notes.Flag> flags = EnumSet.noneOf(Notes.Flag.class);
   private final long overlapMark;
   private long version;
   private Drawn drawn = Drawn.NONE;
@@ -63,19 +76,27 @@ final class WorkspaceStatement {
   /** Then its statements run one by one, to find out which fails. */
   private boolean hasBatchFailed;
 
-  /** The tables that it has written, if those rows were too many. */
+  /** Whether the engine's sequences have been set for it. */
+  private boolean isPositioned;
+
+  /** Whether it is a definition that has turned out to need that. */
+  private boolean needsPositions;
+
+  /** The tables that it has written, if those rows were too many to be reported. */
   private Set<String> outgrown = Set.of();
+
+  /** See {@link StatementEffect#steady}. */
+  private Set<String> steady = Set.of();
+
+  /** The commits that it has certainly seen, if it was run {@link #steadily}. */
+  private long seen;
 
   /**
    * @param version that the replica has now, or at which the run is pinned
    */
-  WorkspaceStatement(
-      Database database,
-      WorkspaceHost host,
-      Workspace workspace,
-      WorkspaceTask task,
-      long version) {
-    this.database = database;
+  WorkspaceStatement(WorkspaceHost host, Workspace workspace, WorkspaceTask task, long version) {
+    schema = workspace.schema();
+    database = schema.database();
     this.host = host;
     this.workspace = workspace;
     this.task = task;
@@ -88,82 +109,302 @@ final class WorkspaceStatement {
 
   /** Null if it has to be run again. */
   @Nullable Reply run() throws SQLException {
+    readsCommitted = header.isolation() == Isolation.READ_COMMITTED;
     try {
       database.checkSchema(call.schema());
-      if (!(call.step() instanceof SqlStep.Checked checked)) {
-        return reply(Immediate.NOTHING_DONE, Notes.NONE);
-      }
-      AnalyzedStep step = AnalyzedStep.byText(database, call.schema(), checked);
-      StepChecks.check(
-          step,
-          header.isReadOnly() ? TransactionRun.Role.READ_ONLY : TransactionRun.Role.SPECULATIVE);
-      if (step.has(Trait.LOCKS_TABLE)
-          && (step.batch() || header.isolation() != Isolation.READ_COMMITTED)) {
-        throw new RefusedSql(
-            "0A000",
-            "LOCK TABLE needs READ COMMITTED and a statement of its own, because a snapshot would be older than the lock");
-      }
-      // A statement that reads only the rows that it writes gains nothing from a snapshot.
-      readsCommitted =
-          header.isolation() == Isolation.READ_COMMITTED
-              || (header.isAlone()
-                  && header.isolation() == Isolation.SNAPSHOT
-                  && step.mode() == Analysis.Mode.DIRECT);
-      if (step.has(Trait.RECALLS) && !call.answers().containsKey(Call.DRAWN)) {
-        return reply(Immediate.NOTHING_DONE, Notes.asking(Call.DRAWN));
-      }
-      Reply reply =
-          !step.has(Trait.DRAWS, Trait.SETS_SEQUENCE, Trait.READS_SEQUENCE, Trait.RECALLS)
-              ? execute(step, checked, null, Map.of())
-              : step.isCounted() && workspace.sequences().isEmpty()
-                  ? counted(step, checked)
-                  : atSequences(step, checked);
-      return reply == null || outgrown.isEmpty() ? reply : withTablesLocked(step, checked, reply);
+      return switch (call.step()) {
+        case SqlStep.Checked checked ->
+            run(AnalyzedStep.byText(database, call.schema(), checked), checked);
+        case SqlStep.Describe describe -> described(describe.sql());
+        default -> reply(StepResult.NOTHING_DONE, Notes.NONE);
+      };
     } catch (RefusedSql e) {
       return reply(new StepResult.Failed(e.failure()), Notes.NONE);
+    } catch (Database.Disturbed e) {
+      return failed(e.failure());
+    }
+  }
+
+  private @Nullable Reply run(AnalyzedStep step, SqlStep.Checked checked)
+      throws SQLException, RefusedSql {
+    StepChecks.check(step, header.isReadOnly());
+    if (step.defines()) {
+      return definition(step);
+    } else if (step.has(Trait.LOCKS_TABLE) && step.batch()) {
+      throw Refusals.of("0A000", "LOCK TABLE needs a statement of its own");
+    } else if (step.has(Trait.EXECUTES_LATER) && header.isAlone()) {
+      throw Refusals.of(
+          SqlFailure.NEEDS_TRANSACTION, "the function leaves a statement to its session");
+    } else if (step.has(Trait.RECALLS) && !call.answers().containsKey(Call.DRAWN)) {
+      return reply(StepResult.NOTHING_DONE, Notes.asking(Call.DRAWN));
+    }
+    if (step.has(Trait.SKIPS)) {
+      flags.add(Notes.Flag.SKIPS);
+    }
+    // A statement that reads only the rows that it writes gains nothing from a snapshot.
+    readsCommitted |=
+        header.isAlone()
+            && header.isolation() == Isolation.SNAPSHOT
+            && step.mode() == Analysis.Mode.DIRECT;
+    if (!task.outgrown.isEmpty()) {
+      return inBulk(checked);
+    }
+    Reply reply = withSequences(step, checked, false);
+    if (outgrown.isEmpty() || step.has(Trait.SESSION)) {
+      return reply;
+    }
+    task.outgrown = outgrown;
+    return null;
+  }
+
+  /** The engine, with a savepoint for the step. */
+  private PostgresWorkspace begin(PostgresWorkspace.Context context) throws SQLException {
+    PostgresWorkspace engine =
+        workspace.begin(call.schema(), readsCommitted, task.request.from().savepoints());
+    engine.follow(database.workspaces());
+    engine.enter(call.schema(), context);
+    return engine;
+  }
+
+  private PostgresWorkspace begin() throws SQLException {
+    return begin(PostgresWorkspace.Context.waiting(call.lockMillis()));
+  }
+
+  /** Undoes the step if the attempt throws. */
+  private @Nullable Reply undoing(Attempt attempt) throws SQLException {
+    try {
+      return attempt.run();
+    } catch (SQLException e) {
+      requireWorking(e);
+      workspace.undoStatement();
+      return failed(e);
+    } catch (Database.Disturbed e) {
+      workspace.undoStatement();
+      return failed(e.failure());
+    } catch (RefusedSql e) {
+      workspace.undoStatement();
+      return failed(e.failure());
+    }
+  }
+
+  private @Nullable Reply described(String sql) throws SQLException {
+    PostgresWorkspace engine = begin();
+    return undoing(() -> {
+      StepResult result =
+          new StepResult.Described(
+              task.stoppable(
+                  engine,
+                  Waiting.PLAIN,
+                  () -> Descriptions.of(database, engine.transaction(), call.schema(), sql)));
+      workspace.undoStatement();
+      chooseVersion();
+      return reply(result, Notes.NONE);
+    });
+  }
+
+  // ---- definitions
+
+  private @Nullable Reply definition(AnalyzedStep step) throws SQLException, RefusedSql {
+    if (!task.mayDefine) {
+      throw Refusals.of("42501", "this client lacks the right define; see 'lockstep grant'");
+    }
+    readsCommitted = !header.isPinned();
+    LoggedStatement statement =
+        LoggedStatement.of(
+            LoggedStatement.Kind.DEFINITION,
+            call.schema(),
+            step.statements().getFirst().sql(),
+            circumstances());
+    String text = step.analyses().getFirst().plain().sql();
+    boolean copiesRows = !Definitions.withoutRows(text).equals(text);
+    boolean mayDepend = database.analyzer().definitions().mayDependOnPositions(text);
+    Attempt attempt =
+        () -> {
+          Reply reply = define(step, statement, copiesRows, false);
+          SqlFailure failure = reply == null ? null : reply.result().failureOrNull();
+          // A sequence is out of its new bounds only if it stands where the group has it.
+          return needsPositions
+                  || (mayDepend && failure != null && failure.sqlState().equals("22023"))
+              ? atSequences(positioned -> define(step, statement, copiesRows, positioned))
+              : reply;
+        };
+    return copiesRows ? steadily(true, attempt) : attempt.run();
+  }
+
+  /**
+   * Returns null and sets {@link #needsPositions} if it turns out to need the positions of all
+   * sequences.
+   */
+  private @Nullable Reply define(
+      AnalyzedStep step, LoggedStatement statement, boolean copiesRows, boolean positioned)
+      throws SQLException {
+    PostgresWorkspace engine = begin();
+    Waiting waiting = positioned ? Waiting.FOR_TABLES_IN_TURN : Waiting.FOR_TABLES;
+    return undoing(() -> {
+      task.stoppable(
+          engine,
+          waiting,
+          () -> {
+            engine.lockSchema(true);
+            return true;
+          });
+      if (header.isPinned() && database.history().hasDefinitionSince(header.snapshot())) {
+        // Queries of the catalogue would show an earlier schema than the engine uses.
+        workspace.undoStatement();
+        return failed(SqlFailure.conflict());
+      }
+      WorkspaceSchema after =
+          task.stoppable(
+              engine,
+              waiting,
+              () ->
+                  schema.after(
+                      statement,
+                      engine,
+                      call.lockMillis(),
+                      positioned ? schema.positions() : schema.own()));
+      boolean lacksPositions = !positioned && after.hasTakenOverSince(schema);
+      needsPositions |= lacksPositions;
+      if (lacksPositions || (copiesRows && !holdsSteady(engine))) {
+        workspace.undoStatement();
+        return null;
+      }
+      results.add(StepResult.NOTHING_DONE);
+      return done(
+          step, engine, PostgresWorkspace.Trace.of(new RowChanges()), statement, after, false);
+    });
+  }
+
+  private Plan.Circumstances circumstances() {
+    return new Plan.Circumstances(
+        header.timeMicros(), StepRunner.seed(header.seed(), call.index()));
+  }
+
+  // ---- statements that every replica executes
+
+  /** Has the engine collect its rows in a table. */
+  private @Nullable Reply inBulk(SqlStep.Checked checked) throws SQLException, RefusedSql {
+    AnalyzedStep step = AnalyzedStep.of(database, call.schema(), checked);
+    if (step.mode() == Analysis.Mode.RECORDED) {
+      return withSequences(step, checked, true);
+    } else if (!readsCommitted && !header.isPinned()) {
+      // It stands alone, and its snapshot must not be older than its locks.
+      workspace.undoAll();
+      readsCommitted = true;
+    }
+    return steadily(false, () -> withSequences(step, checked, true));
+  }
+
+  /**
+   * Runs a statement that the order may execute again, so the schema and the tables that it reads
+   * must stay as they are. Only a first run shows which tables those are; see {@link #holdsSteady}.
+   */
+  private @Nullable Reply steadily(boolean defines, Attempt attempt) throws SQLException {
+    while (true) {
+      Set<String> locked = steady;
+      PostgresWorkspace engine = begin();
+      Reply reply =
+          undoing(() -> {
+            task.stoppable(
+                engine,
+                Waiting.FOR_TABLES,
+                () -> {
+                  engine.lockSchema(defines);
+                  engine.lockForWriting(task.outgrown);
+                  engine.lock(locked);
+                  return true;
+                });
+            seen = settled();
+            return attempt.run();
+          });
+      if (!(reply != null && reply.result() instanceof StepResult.Wrote)) {
+        workspace.undoStatement();
+      }
+      if (reply != null || locked.containsAll(steady) || task.stop() != WorkspaceTask.Stop.NONE) {
+        return reply;
+      }
     }
   }
 
   /**
-   * The lease into which its transaction now moves obeys no locks, so their holders must end first.
+   * Locks the tables that it has used. False if the master has to run it again, because it has
+   * missed a commit.
    */
-  private @Nullable Reply withTablesLocked(
-      AnalyzedStep step, SqlStep.Checked checked, Reply tooLarge) throws SQLException {
-    PostgresWorkspace engine =
-        workspace.begin(call.schema(), readsCommitted, task.request.from().savepoints());
-    engine.enter(call.schema(), PostgresWorkspace.Context.waiting(call.lockMillis()));
-    task.begin(engine, false);
-    try {
-      try {
-        engine.lock(outgrown);
-      } finally {
-        task.end();
-      }
-    } catch (SQLException e) {
-      requireWorking(e);
-      workspace.undoStatement();
-      results.clear();
-      return failed(step, checked, engine, Map.of(), e);
-    }
-    if (run.turn() != Turn.LEAD) {
-      workspace.undoStatement();
-    }
-    return tooLarge;
+  private boolean holdsSteady(PostgresWorkspace engine) throws SQLException, RefusedSql {
+    Set<String> used = new TreeSet<>(engine.tables());
+    used.retainAll(
+        database.tables().stream()
+            .map(table -> database.workspaces().root(table.qualified()))
+            .collect(Collectors.toSet()));
+    task.stoppable(
+        engine,
+        Waiting.FOR_TABLES,
+        () -> {
+          engine.lock(used);
+          return true;
+        });
+    steady = used;
+    settled();
+    return run.turn() != Turn.LEAD
+        || header.isPinned()
+        || (task.stop() == WorkspaceTask.Stop.NONE
+            && !database.history().hasWrittenSince(used, seen));
   }
 
-  private Reply tooLarge(AnalyzedStep step, SqlStep.Checked checked, PostgresWorkspace engine) {
-    outgrown = engine.written();
-    results.clear();
-    return failed(step, StepRunner.tooLarge(checked.rowBytesMax()).failureOrNull());
+  /**
+   * Waits for the end of a commit whose locks it may have got, unless it is stopped. Returns the
+   * version then.
+   */
+  private long settled() {
+    long announced = host.version();
+    while (host.settled() < Math.min(announced, host.version())
+        && task.stop() == WorkspaceTask.Stop.NONE) {
+      LockSupport.parkNanos(SETTLE_POLL_NANOS);
+    }
+    return host.settled();
   }
 
-  private @Nullable Reply counted(AnalyzedStep step, SqlStep.Checked checked)
+  // ---- sequences
+
+  private @Nullable Reply withSequences(AnalyzedStep step, SqlStep.Checked checked, boolean isBulk)
+      throws SQLException, RefusedSql {
+    if (!step.has(Trait.DRAWS, Trait.SETS_SEQUENCE, Trait.READS_SEQUENCE, Trait.RECALLS)) {
+      return execute(step, checked, isBulk, null, Map.of());
+    } else if (step.isCounted() && step.drawnSequences().stream().allMatch(schema::isShared)) {
+      return counted(step, checked, isBulk);
+    }
+    Map<String, SequenceState> before = SequenceUse.positions(schema, checked.ranges());
+    if (step.has(Trait.RECALLS)) {
+      // Setting a sequence to its last value would change currval.
+      before.replaceAll((name, state) ->
+          state.next() == null ? state : state.at(Objects.requireNonNull(state.next()), false));
+    }
+    return atSequences(positioned ->
+        positioned || isPositioned
+            ? execute(step, checked, isBulk, null, positioned ? before : Map.of())
+            : awaitSchema());
+  }
+
+  /** Only a transaction that has changed a sequence keeps others from setting it. */
+  private @Nullable Reply awaitSchema() throws SQLException {
+    PostgresWorkspace engine = begin();
+    return undoing(() -> {
+      task.stoppable(
+          engine,
+          Waiting.PLAIN,
+          () -> {
+            engine.lockSchema(false);
+            return true;
+          });
+      workspace.undoStatement();
+      return null;
+    });
+  }
+
+  private @Nullable Reply counted(AnalyzedStep step, SqlStep.Checked checked, boolean isBulk)
       throws SQLException, RefusedSql {
     Sequences sequences = database.sequences();
-    List<String> names =
-        step.analyses().stream()
-            .flatMap(each -> Objects.requireNonNull(each.numbered()).ids().stream())
-            .toList();
+    List<String> names = step.drawnSequences();
     List<String> sources = names.stream().map(sequences::source).toList();
     List<DrawnId> given =
         checked.step() instanceof SqlStep.Batch batch
@@ -178,33 +419,28 @@ final class WorkspaceStatement {
       ids.add(sequences.value(sources.get(i), given.get(i).value()));
       last.put(names.get(i), ids.get(i));
     }
-    drawn = new Drawn(last, names.isEmpty() ? "" : names.get(names.size() - 1));
-    return execute(step, checked, ids, Map.of());
+    drawn = new Drawn(last, names.isEmpty() ? "" : names.getLast());
+    return execute(step, checked, isBulk, ids, Map.of());
+  }
+
+  private interface SequenceAttempt {
+    /**
+     * @param positioned whether it has the engine's sequences to itself, and is to set them
+     */
+    @Nullable Reply run(boolean positioned) throws SQLException, RefusedSql;
   }
 
   /**
    * All transactions share the engine's sequences, so their statements take turns. One that meets a
    * lock waits for it out of turn, and is then run again.
    */
-  private @Nullable Reply atSequences(AnalyzedStep step, SqlStep.Checked checked)
-      throws SQLException, RefusedSql {
-    List<DrawnRange> ranges =
-        checked.ranges().stream()
-            .filter(range -> database.sequences().sequenceOf(range.source()) != null)
-            .toList();
-    Map<String, SequenceState> before =
-        SequenceUse.positions(database.sequences(), ranges, workspace.sequences());
-    if (step.has(Trait.RECALLS)) {
-      // Setting a sequence to its last value would change currval.
-      before.replaceAll((name, state) ->
-          state.next() == null ? state : state.at(Objects.requireNonNull(state.next()), false));
-    }
+  private @Nullable Reply atSequences(SequenceAttempt attempt) throws SQLException, RefusedSql {
     if (!awaitSequences()) {
       return null;
     }
     Reply reply;
     try {
-      reply = execute(step, checked, null, before);
+      reply = attempt.run(true);
     } finally {
       database.sequenceLock().unlock();
     }
@@ -212,11 +448,11 @@ final class WorkspaceStatement {
       return reply;
     }
     task.reset(WorkspaceTask.Stop.BLOCKED);
-    results.clear();
-    reply = execute(step, checked, null, Map.of());
+    reply = attempt.run(false);
     if (reply != null && reply.result() instanceof StepResult.Wrote) {
       workspace.undoStatement();
     }
+    outgrown = Set.of();
     SqlFailure failure = reply == null ? null : reply.result().failureOrNull();
     return failure != null && Set.of("40P01", "55P03").contains(failure.sqlState()) ? reply : null;
   }
@@ -234,92 +470,6 @@ final class WorkspaceStatement {
     return false;
   }
 
-  /**
-   * @param before where the engine's sequences are set; empty if the step does not use them
-   */
-  private @Nullable Reply execute(
-      AnalyzedStep step,
-      SqlStep.Checked checked,
-      @Nullable List<Long> ids,
-      Map<String, SequenceState> before)
-      throws SQLException {
-    Map<String, String> settings = SessionScope.settingsOf(call.schema());
-    boolean varies = step.has(Trait.TIME, Trait.CHANCE, Trait.CODE, Trait.SESSION) || call.isLast();
-    int room = Math.max(0, Math.min(Certificate.BYTES_MAX, checked.rowBytesMax()));
-    PostgresWorkspace engine =
-        workspace.begin(call.schema(), readsCommitted, task.request.from().savepoints());
-    Execution execution = new Execution(database, engine.transaction(), step, settings);
-    engine.enter(
-        call.schema(),
-        new PostgresWorkspace.Context(
-            settings,
-            call.lockMillis(),
-            header.timeMicros(),
-            varies ? StepRunner.seed(header.seed(), call.index()) : 0,
-            call.answers(),
-            step.onlyReads() && step.needsVouchers()));
-    boolean together =
-        step.batch() && step.statements().size() > 1 && before.isEmpty() && !hasBatchFailed;
-    String then = isFollowedByNothing(step) && before.isEmpty() ? workspace.savepointAhead() : "";
-    try {
-      if (step.has(Trait.RECALLS) && !before.isEmpty()) {
-        engine.recall(within(call.drawn().then(host.drawnInLease()), before));
-      }
-      engine.transaction().control().position(before);
-      task.begin(engine, !before.isEmpty());
-      try {
-        together = together && execution.reportedTogether(engine, ids, results);
-        if (!together) {
-          execution.reported(ids, then, results);
-        }
-        if (call.isLast() && database.workspaces().defers()) {
-          engine.checkDeferred();
-        }
-      } finally {
-        task.end();
-      }
-      PostgresWorkspace.Trace trace = engine.trace(step.has(Trait.CODE));
-      trace.rows().locks().addAll(execution.locks());
-      Reply request = accountOrNull(step, checked, engine, before, trace.rows());
-      if (request != null) {
-        workspace.undoStatement();
-        return request;
-      }
-      int count = workspace.count();
-      Reply reply = done(step, checked, engine, trace, settings, room);
-      if (!then.isEmpty() && workspace.count() > count) {
-        workspace.onSavepointAhead();
-      }
-      return reply;
-    } catch (SQLException e) {
-      requireWorking(e);
-      workspace.undoStatement();
-      if (together
-          && database.engine().kindOf(e) == Engine.FailureKind.STATEMENT
-          && !PostgresWorkspace.isTooLarge(e)) {
-        hasBatchFailed = true;
-        results.clear();
-        return execute(step, checked, ids, before);
-      }
-      return failed(step, checked, engine, before, e);
-    } catch (RefusedSql e) {
-      workspace.undoStatement();
-      return failed(step, e.failure());
-    }
-  }
-
-  /**
-   * Whether the step has an effect if it succeeds, and that is complete when its one statement
-   * returns.
-   */
-  private boolean isFollowedByNothing(AnalyzedStep step) {
-    return !step.batch()
-        && !step.onlyReads()
-        && !step.has(Trait.CODE)
-        && !call.isLast()
-        && !step.statements().get(0).keys().wanted();
-  }
-
   private static Drawn within(Drawn drawn, Map<String, SequenceState> sequences) {
     Map<String, Long> values = new HashMap<>();
     drawn
@@ -331,12 +481,6 @@ final class WorkspaceStatement {
           }
         });
     return new Drawn(values, drawn.last());
-  }
-
-  private void requireWorking(SQLException failure) {
-    if (database.engine().kindOf(failure) == Engine.FailureKind.FATAL) {
-      throw new DatabaseBroken("the database failed", failure);
-    }
   }
 
   /** Asks for values if the step has drawn more than were reserved. */
@@ -356,7 +500,7 @@ final class WorkspaceStatement {
             database.sequences(),
             step,
             checked.ranges(),
-            workspace.sequences().keySet(),
+            schema.own().keySet(),
             before,
             after,
             changes);
@@ -372,84 +516,306 @@ final class WorkspaceStatement {
     return null;
   }
 
-  private @Nullable Reply done(
+  // ---- rows
+
+  /**
+   * @param before where the engine's sequences are set; empty if the step does not use them
+   */
+  private @Nullable Reply execute(
       AnalyzedStep step,
       SqlStep.Checked checked,
+      boolean isBulk,
+      @Nullable List<Long> ids,
+      Map<String, SequenceState> before)
+      throws SQLException {
+    results.clear();
+    Map<String, String> settings = SessionScope.settingsOf(call.schema());
+    PostgresWorkspace engine = begin(context(step, settings, isBulk));
+    Execution execution = new Execution(database, engine.transaction(), step, settings);
+    boolean together =
+        step.batch() && step.statements().size() > 1 && before.isEmpty() && !hasBatchFailed;
+    String then =
+        !isBulk && isFollowedByNothing(step) && before.isEmpty() ? workspace.savepointAhead() : "";
+    boolean mayBeLogged =
+        isBulk && step.mode() != Analysis.Mode.RECORDED && (ids != null || !step.has(Trait.DRAWS));
+    try {
+      TransactionControl.Recording recording = null;
+      PostgresWorkspace.Trace trace;
+      task.begin(
+          engine,
+          !before.isEmpty()
+              ? Waiting.HOLDS_OTHERS_UP
+              : step.has(Trait.LOCKS_TABLE) ? Waiting.FOR_TABLES : Waiting.PLAIN);
+      try {
+        if (step.has(Trait.RECALLS) && !before.isEmpty()) {
+          engine.recall(within(call.drawn(), before));
+        }
+        engine.transaction().control().position(before);
+        isPositioned = true;
+        together = together && execution.reportedTogether(engine, ids, results);
+        if (!together) {
+          execution.reported(ids, then, results);
+        }
+        if (call.isLast() && database.workspaces().defers()) {
+          engine.checkDeferred();
+        }
+        if (isBulk) {
+          recording =
+              engine.recorded(mayBeLogged && step.mode() == Analysis.Mode.DIRECT ? 0 : room());
+        }
+        trace =
+            recording == null
+                ? engine.trace(step.has(Trait.CODE))
+                : PostgresWorkspace.Trace.of(recording.changes());
+      } finally {
+        task.end();
+      }
+      trace.rows().locks().addAll(execution.locks());
+      LoggedStatement statement = lastingOrNull(step);
+      if (recording != null && !recording.hasRows()) {
+        if (!mayBeLogged || !holdsSteady(engine)) {
+          workspace.undoStatement();
+          return mayBeLogged ? null : tooLarge(engine);
+        }
+        statement =
+            new LoggedStatement(
+                LoggedStatement.Kind.CHANGE,
+                call.schema(),
+                checked,
+                Objects.requireNonNullElse(ids, List.of()),
+                circumstances(),
+                recording.checksum());
+      }
+      Reply request = accountOrNull(step, checked, engine, before, trace.rows());
+      if (request != null) {
+        workspace.undoStatement();
+        return request;
+      }
+      int count = workspace.count();
+      Reply reply =
+          done(step, engine, trace, statement, schema, recording != null && recording.hasRows());
+      if (!then.isEmpty() && workspace.count() > count) {
+        workspace.onSavepointAhead();
+      }
+      return reply;
+    } catch (SQLException e) {
+      requireWorking(e);
+      workspace.undoStatement();
+      Engine.FailureKind kind = kindOf(e);
+      if (PostgresWorkspace.isTooLarge(e)
+          || (task.stop() == WorkspaceTask.Stop.TOO_LARGE && !engine.written().isEmpty())) {
+
+        return tooLarge(engine);
+      } else if (together && kind == Engine.FailureKind.STATEMENT) {
+        hasBatchFailed = true;
+        return execute(step, checked, isBulk, ids, before);
+      }
+      // It may have failed on a value that was not reserved for it.
+      Reply request =
+          kind == Engine.FailureKind.STATEMENT && PostgresWorkspace.question(e).isEmpty()
+              ? accountOrNull(step, checked, engine, before, new RowChanges())
+              : null;
+      return request != null ? request : failed(e);
+    } catch (RefusedSql e) {
+      workspace.undoStatement();
+      return failed(e.failure());
+    }
+  }
+
+  private @Nullable LoggedStatement lastingOrNull(AnalyzedStep step) {
+    return step.lastingStatement().isEmpty()
+        ? null
+        : LoggedStatement.of(
+            step.has(Trait.LOCKS_TABLE) ? LoggedStatement.Kind.LOCK : LoggedStatement.Kind.SETTING,
+            call.schema(),
+            step.lastingStatement(),
+            circumstances());
+  }
+
+  private PostgresWorkspace.Context context(
+      AnalyzedStep step, Map<String, String> settings, boolean isBulk) {
+    boolean varies = step.has(Trait.TIME, Trait.CHANCE, Trait.CODE, Trait.SESSION) || call.isLast();
+    return new PostgresWorkspace.Context(
+        settings,
+        call.lockMillis(),
+        header.timeMicros(),
+        varies ? circumstances().seed() : 0,
+        call.answers(),
+        step.onlyReads() && step.mayTakeLong(),
+        isBulk);
+  }
+
+  /**
+   * Whether the step has an effect if it succeeds, and that is complete when its one statement
+   * returns.
+   */
+  private boolean isFollowedByNothing(AnalyzedStep step) {
+    return !step.batch()
+        && !step.onlyReads()
+        && !step.has(Trait.CODE)
+        && !call.isLast()
+        && !step.statements().getFirst().keys().wanted();
+  }
+
+  /** The bytes that its transaction has left for effects. */
+  private int bytesLeft() {
+    return Math.clamp(((SqlStep.Checked) call.step()).rowBytesMax(), 0, Certificate.BYTES_MAX);
+  }
+
+  /** The same for its rows. */
+  private int room() {
+    return Math.min(bytesLeft(), Certificate.ROW_BYTES_MAX);
+  }
+
+  private Reply tooLarge(PostgresWorkspace engine) {
+    outgrown = engine.written();
+    results.clear();
+    return failed(
+        new SqlFailure(
+            "54000",
+            0,
+            room() < Certificate.ROW_BYTES_MAX
+                ? "the transaction has more than "
+                    + (Certificate.BYTES_MAX >> 20)
+                    + " MiB of rows and statements; do it in parts"
+                : "the outcome of this statement may depend on the order of rows, so the rows that it writes are logged, and they exceed "
+                    + room()
+                    + " bytes; do it in parts"));
+  }
+
+  /** A cancellation that hits a step of cleaning up shows only in the next one. */
+  private Engine.FailureKind kindOf(SQLException failure) {
+    return task.stop() != WorkspaceTask.Stop.NONE && "25P02".equals(failure.getSQLState())
+        ? Engine.FailureKind.CANCELLED
+        : database.engine().kindOf(failure);
+  }
+
+  private void requireWorking(SQLException failure) {
+    if (database.engine().kindOf(failure) == Engine.FailureKind.FATAL) {
+      throw new DatabaseBroken("the database failed", failure);
+    }
+  }
+
+  // ---- outcomes
+
+  /**
+   * @param after the schema that it leaves
+   * @param mayBeForged see {@link PostgresWorkspace#recorded}
+   */
+  private @Nullable Reply done(
+      AnalyzedStep step,
       PostgresWorkspace engine,
       PostgresWorkspace.Trace trace,
-      Map<String, String> settings,
-      int room)
-      throws SQLException {
+      @Nullable LoggedStatement statement,
+      WorkspaceSchema after,
+      boolean mayBeForged)
+      throws SQLException, RefusedSql {
     RowChanges rows = trace.rows();
-    List<SequenceMove> moves =
-        header.leavesSequences() && !header.isAlone() ? SequenceUse.takeMoves(rows) : List.of();
+    List<SequenceMove> moves = header.isAlone() ? List.of() : SequenceUse.takeMoves(rows);
+    for (String name : rows.sequences().keySet()) {
+      if (step.has(Trait.DRAWS) && schema.held().contains(name)) {
+        throw Sequences.held(name);
+      }
+      rows.sequencesBefore().putAll(schema.origins());
+    }
+    // The version comes first: a commit that it counts has been marked as an overlap by then.
+    chooseVersion();
+    StatementEffect effect = effect(step, trace, statement, after, mayBeForged);
     boolean writes =
-        !rows.tables().isEmpty() || !rows.sequences().isEmpty() || !trace.notifications().isEmpty();
+        effect.isExecuted()
+            || !rows.tables().isEmpty()
+            || !rows.sequences().isEmpty()
+            || !trace.notifications().isEmpty();
     boolean hasEffect =
         writes
             || !step.onlyReads()
             || step.has(Trait.SESSION)
             || (call.isLast() && workspace.count() > 0);
-    boolean isSerializable = header.isolation() == Isolation.SERIALIZABLE;
-    // The version comes first: a commit that it counts has been marked as an overlap by then.
-    chooseVersion();
     if (hasEffect
         && host.overlaps().anySince(overlapMark)
         && host.overlaps().meet(overlapMark, engine.tables())) {
       workspace.undoStatement();
       return null;
+    } else if (database.history().hasPassed(effect)
+        || (header.isPinned()
+            && database.history().hasDefinitionSince(header.snapshot())
+            && engine.hasUsedNewerTable())) {
+      workspace.undoStatement();
+      results.clear();
+      return failed(SqlFailure.conflict());
     }
-    Set<Notes.Flag> flags = flags(step);
-    boolean defers = !call.isLast() && database.workspaces().defers();
+    Set<Notes.Flag> all = EnumSet.copyOf(flags);
     if (writes || (!rows.locks().isEmpty() && !header.isAlone())) {
-      flags.add(Notes.Flag.PUBLISHES);
+      all.add(Notes.Flag.PUBLISHES);
     }
-    if (defers && hasEffect) {
-      flags.add(Notes.Flag.DEFERS);
+    if (step.defines()) {
+      all.add(Notes.Flag.DEFINES);
+    }
+    if (hasEffect && !effect.isChecked()) {
+      all.add(Notes.Flag.DEFERS);
     }
     Notes notes =
         new Notes(
-            flags,
+            all,
             "",
             trace.lockCalls(),
             drawn,
             trace.statements(),
-            !isSerializable
+            header.isolation() != Isolation.SERIALIZABLE
                 ? List.of()
                 : step.has(Trait.CATCHES)
                     ? List.of(Notes.ALL_TABLES)
                     : List.copyOf(engine.tables()),
             moves);
-    StepResult result = step.batch() ? new StepResult.Batch(results) : results.get(0);
+    StepResult result = step.batch() ? new StepResult.Batch(results) : results.getFirst();
     if (!hasEffect) {
       return reply(result, notes);
     }
-
-    StatementEffect effect =
-        new StatementEffect(
-            header.isPinned() ? header.snapshot() : version,
-            header.isolation() == Isolation.SNAPSHOT && !readsCommitted,
-            !defers,
-            !settings.isEmpty() && database.workspaces().hasUnstableChecks(),
-            step.lastingStatement(),
-            rows.tables().stream().map(database.workspaces()::root).collect(Collectors.toSet()),
-            rows,
-            trace.notifications().stream()
-                .map(each -> new Notification(each.channel(), each.payload(), header.origin()))
-                .toList());
     byte[] encoded = effect.encode();
-    if (encoded.length > room || database.history().missesEarlierHolder(effect)) {
+    if (encoded.length > (mayBeForged || statement != null ? bytesLeft() : room())) {
       workspace.undoStatement();
-      results.clear();
-      return encoded.length > room
-          ? tooLarge(step, checked, engine)
-          : failed(step, SqlFailure.conflict());
+      return tooLarge(engine);
     }
-    workspace.add(encoded, rows.sequences(), false);
-    return reply(
-        new StepResult.Wrote(
-            result, ResultHash.digest(encoded), StepResult.Wrote.Carry.ALWAYS, encoded),
-        notes);
+    workspace.add(encoded, after.with(rows.sequences()), false);
+    return reply(new StepResult.Wrote(result, encoded), notes);
+  }
+
+  private StatementEffect effect(
+      AnalyzedStep step,
+      PostgresWorkspace.Trace trace,
+      @Nullable LoggedStatement statement,
+      WorkspaceSchema after,
+      boolean mayBeForged) {
+    RowChanges rows = trace.rows();
+    Set<String> written =
+        rows.tables().stream().map(database.workspaces()::root).collect(Collectors.toSet());
+    if (statement != null && statement.kind() == LoggedStatement.Kind.CHANGE) {
+      written = lockedTables(rows, Set.of(RowLock.Mode.WRITE));
+    }
+    return new StatementEffect(
+        header.isPinned() ? header.snapshot() : version,
+        header.isolation() == Isolation.SNAPSHOT && !readsCommitted,
+        call.isLast() || !after.database().workspaces().defers(),
+        mayBeForged
+            || (database.workspaces().hasUnstableChecks()
+                && !SessionScope.settingsOf(call.schema()).isEmpty()),
+        written,
+        // In PostgreSQL a snapshot that follows the lock has all commits of earlier writers.
+        step.has(Trait.LOCKS_TABLE) && header.isPinned()
+            ? lockedTables(rows, EnumSet.complementOf(EnumSet.of(RowLock.Mode.REFERENCE)))
+            : steady,
+        rows,
+        trace.notifications().stream()
+            .map(each -> new Notification(each.channel(), each.payload(), header.origin()))
+            .toList(),
+        statement);
+  }
+
+  private static Set<String> lockedTables(RowChanges rows, Set<RowLock.Mode> modes) {
+    return rows.locks().stream()
+        .filter(lock -> modes.contains(lock.mode()))
+        .map(RowLock::table)
+        .collect(Collectors.toSet());
   }
 
   /**
@@ -462,55 +828,40 @@ final class WorkspaceStatement {
     }
   }
 
-  private static Set<Notes.Flag> flags(AnalyzedStep step) {
-    return step.has(Trait.SKIPS) ? EnumSet.of(Notes.Flag.SKIPS) : EnumSet.noneOf(Notes.Flag.class);
-  }
-
-  private @Nullable Reply failed(
-      AnalyzedStep step,
-      SqlStep.Checked checked,
-      PostgresWorkspace engine,
-      Map<String, SequenceState> before,
-      SQLException e)
-      throws SQLException {
-    Engine.FailureKind kind = database.engine().kindOf(e);
+  private @Nullable Reply failed(SQLException e) {
+    Engine.FailureKind kind = kindOf(e);
     String question = PostgresWorkspace.question(e);
     if (kind == Engine.FailureKind.CANCELLED && task.stop() != WorkspaceTask.Stop.TOO_LARGE) {
       return task.stop() == WorkspaceTask.Stop.BLOCKED
           ? Reply.of(task.request, State.BLOCKED)
           : null;
-    } else if (PostgresWorkspace.isTooLarge(e)
-        || (kind == Engine.FailureKind.CANCELLED && !engine.written().isEmpty())) {
-      return tooLarge(step, checked, engine);
-    } else if (kind == Engine.FailureKind.CANCELLED || kind == Engine.FailureKind.EXHAUSTED) {
+    } else if (kind == Engine.FailureKind.CANCELLED
+        || (kind == Engine.FailureKind.EXHAUSTED && !database.engine().isLockTableFull(e))) {
       return failed(
-          step,
           new SqlFailure(
               SqlFailure.OUT_OF_MEMORY,
               0,
               "the statement takes more memory than a replica has for it; do it in parts"));
     } else if (!question.isEmpty()) {
-      return reply(Immediate.NOTHING_DONE, Notes.asking(question));
-    } else if (kind != Engine.FailureKind.STATEMENT) {
-      return failed(
-          step,
-          "40001".equals(e.getSQLState())
-              ? SqlFailure.conflict()
-              : new SqlFailure(String.valueOf(e.getSQLState()), 0, String.valueOf(e.getMessage())));
+      return reply(StepResult.NOTHING_DONE, Notes.asking(question));
     }
-    // It may have failed on a value that was not reserved for it.
-    Reply request = accountOrNull(step, checked, engine, before, new RowChanges());
-    return request != null ? request : failed(step, TransactionRun.failureOf(database, e));
+    return failed(
+        "40001".equals(e.getSQLState())
+            ? SqlFailure.conflict()
+            : new SqlFailure(
+                Objects.requireNonNullElse(e.getSQLState(), "HY000"),
+                0,
+                String.valueOf(e.getMessage())));
   }
 
-  private Reply failed(AnalyzedStep step, SqlFailure failure) {
+  private Reply failed(SqlFailure failure) {
     chooseVersion();
     StepResult result = new StepResult.Failed(failure);
-    if (step.batch()) {
+    if (call.step() instanceof SqlStep.Checked checked
+        && checked.step() instanceof SqlStep.Batch batch) {
       // A deferred constraint fails after the last statement.
       results
-          .subList(
-              Math.max(0, Math.min(results.size(), step.statements().size() - 1)), results.size())
+          .subList(Math.clamp(batch.statements().size() - 1, 0, results.size()), results.size())
           .clear();
       results.add(result);
       result = new StepResult.Batch(results);
@@ -519,7 +870,7 @@ final class WorkspaceStatement {
     return reply(
         result,
         new Notes(
-            flags(step),
+            flags,
             "",
             List.of(),
             Drawn.NONE,

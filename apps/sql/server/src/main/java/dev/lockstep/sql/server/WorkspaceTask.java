@@ -4,7 +4,9 @@ import dev.lockstep.sql.message.CommitteeMessage.Reply;
 import dev.lockstep.sql.message.CommitteeMessage.Request;
 import dev.lockstep.sql.message.CommitteeMessage.Run;
 import dev.lockstep.sql.message.CommitteeMessage.Turn;
+import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
+import java.sql.SQLException;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -23,10 +25,32 @@ final class WorkspaceTask {
    */
   private static final long CONFIRM_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  /**
+   * The same for a lock on a table. {@code VACUUM} gives way only to one who has waited for a
+   * second.
+   */
+  private static final long TABLE_NANOS = TimeUnit.MILLISECONDS.toNanos(1300);
+
   private static final long BRIEF_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
   /** How often the master says that it waits. */
   private static final long WAITING_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** What it means if a statement waits for a lock. */
+  enum Waiting {
+    PLAIN,
+    /** Others wait for the sequences meanwhile. */
+    HOLDS_OTHERS_UP,
+    /** It locks whole tables. */
+    FOR_TABLES,
+    /** Both. */
+    FOR_TABLES_IN_TURN
+  }
+
+  /** Some use of the engine. */
+  interface Work<T> {
+    T run() throws SQLException, RefusedSql;
+  }
 
   /** Why its statement was stopped. */
   enum Stop {
@@ -39,7 +63,17 @@ final class WorkspaceTask {
 
   final Request request;
   final int bytes;
+
+  /** Whether its client has the right to change the schema. */
+  final boolean mayDefine;
+
   final Consumer<Reply> replies;
+
+  /**
+   * The tables of which an earlier run has written too many rows to report them. The running
+   * thread's.
+   */
+  Set<String> outgrown = Set.of();
 
   private @Nullable PostgresWorkspace executing;
   private Stop stop = Stop.NONE;
@@ -47,7 +81,8 @@ final class WorkspaceTask {
   private long patienceNanos;
   private long lookNanos;
 
-  WorkspaceTask(Request request, int bytes, Consumer<Reply> replies) {
+  WorkspaceTask(Request request, int bytes, boolean mayDefine, Consumer<Reply> replies) {
+    this.mayDefine = mayDefine;
     this.request = request;
     this.bytes = bytes;
     this.replies = replies;
@@ -71,17 +106,37 @@ final class WorkspaceTask {
     stop = stop == why ? Stop.NONE : stop;
   }
 
-  /**
-   * The client's statement begins. Only that is ever cancelled.
-   *
-   * @param holdsOthersUp whether others wait while it waits for a lock
-   */
-  synchronized void begin(PostgresWorkspace engine, boolean holdsOthersUp) {
-    Turn turn = ((Run) request.work()).turn();
+  /** Does something that may wait for locks, and can be stopped. Only that is ever cancelled. */
+  <T> T stoppable(PostgresWorkspace engine, Waiting waiting, Work<T> work)
+      throws SQLException, RefusedSql {
+    if (!begin(engine, waiting)) {
+      return work.run();
+    }
+    try {
+      return work.run();
+    } finally {
+      end();
+    }
+  }
+
+  /** False if it has begun already. */
+  synchronized boolean begin(PostgresWorkspace engine, Waiting waiting) {
+    if (executing != null) {
+      return false;
+    }
+    Turn turn = request.work() instanceof Run run ? run.turn() : Turn.CONFIRM;
     executing = engine;
-    isPatient = turn == Turn.LEAD && !holdsOthersUp;
-    patienceNanos = isPatient ? WAITING_NANOS : turn == Turn.CONFIRM ? CONFIRM_NANOS : BRIEF_NANOS;
+    isPatient = turn == Turn.LEAD && (waiting == Waiting.PLAIN || waiting == Waiting.FOR_TABLES);
+    boolean locksTables = waiting == Waiting.FOR_TABLES || waiting == Waiting.FOR_TABLES_IN_TURN;
+    if (isPatient) {
+      patienceNanos = WAITING_NANOS;
+    } else if (locksTables && (turn == Turn.LEAD || turn == Turn.CONFIRM)) {
+      patienceNanos = TABLE_NANOS;
+    } else {
+      patienceNanos = turn == Turn.CONFIRM ? CONFIRM_NANOS : BRIEF_NANOS;
+    }
     lookNanos = System.nanoTime() + patienceNanos;
+    return true;
   }
 
   synchronized void end() {

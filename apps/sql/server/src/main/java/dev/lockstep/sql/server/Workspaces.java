@@ -9,7 +9,6 @@ import dev.lockstep.sql.message.CommitteeMessage.Request;
 import dev.lockstep.sql.message.CommitteeMessage.Run;
 import dev.lockstep.sql.message.CommitteeMessage.State;
 import dev.lockstep.sql.message.CommitteeMessage.Turn;
-import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.Notes;
 import dev.lockstep.sql.message.SqlFailure;
@@ -34,7 +33,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,52 +56,36 @@ final class Workspaces implements AutoCloseable {
   /** How long the order waits for a statement that begins at a pin. By then it has its snapshot. */
   private static final long HEAD_START_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** How long a {@link #drain} waits for a writer that does nothing. */
-  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  /** How long new transactions wait after a drain for the command that it was for. */
-  private static final long AFTER_DRAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  private record Drain(TransactionKey own, long untilNanos, Runnable done) {}
-
   /**
    * Of a snapshot that no request has asked for. Replicas outside the committee keep it in case
    * they are needed.
    */
   private static final long UNUSED_NANOS = TimeUnit.MINUTES.toNanos(5);
 
+  /**
+   * For how long a transaction with definitions is sure to keep its locks, if a checkpoint may be
+   * waiting for them.
+   */
+  private static final long DEFINING_NANOS = TimeUnit.MINUTES.toNanos(5);
+
   private final class Slot {
     private final TransactionKey key;
-    private final Workspace workspace = new Workspace(database.workspaces(), host);
+    private final Workspace workspace = new Workspace(database, host);
     private final long madeNanos = System.nanoTime();
     private @Nullable WorkspaceOwner owner;
     private @Nullable WorkspaceTask task;
     private @Nullable WorkspaceTask running;
     private boolean hasThread;
-    private boolean isLeased;
+
     private int pinnedAttempt;
     private long pinnedVersion;
     private int attempt;
-
-    /** Whether it has written or locked rows. */
-    private boolean writes;
-
-    /** When its last request began or ended. */
-    private long usedNanos = madeNanos;
 
     /** How many other statements need its present one undone. */
     private int pauses;
 
     Slot(TransactionKey key) {
       this.key = key;
-    }
-
-    /** A statement that runs may be about to become a writer. */
-    boolean isBusyWriter(long now) {
-      boolean isRecent = now - usedNanos < IDLE_NANOS;
-      return running == null
-          ? writes && isRecent && workspace.count() > 0
-          : writes || (isRecent && !running.request.header().isReadOnly());
     }
   }
 
@@ -120,11 +102,8 @@ final class Workspaces implements AutoCloseable {
   private final Map<TransactionKey, Slot> slots = new LinkedHashMap<>();
   private final Set<TransactionKey> over = new LinkedHashSet<>();
 
-  private final List<Drain> drains = new ArrayList<>();
   private volatile @Nullable Standing standing;
 
-  private boolean isLeased;
-  private long drainedUntilNanos = System.nanoTime();
   private boolean isHeld;
   private boolean isVerified = true;
   private boolean isTicking;
@@ -192,12 +171,7 @@ final class Workspaces implements AutoCloseable {
     if (slot == null && (ends || over.contains(key) || standing() == null || isClosed)) {
       return Reply.of(request, ends ? State.DONE : over.contains(key) ? State.GONE : State.AGAIN);
     } else if (slot == null && !makesRoom(key.client())) {
-      return Reply.of(
-          request,
-          State.DONE,
-          0,
-          new StepResult.Failed(OpenTransactions.tooMany(settings)),
-          Notes.NONE);
+      return Reply.of(request, State.DONE, 0, tooMany(), Notes.NONE);
     } else if (!ends && !budget.hasRoom(key.client(), task.bytes)) {
       return Reply.of(request, State.DONE, 0, SpeculationBudget.NO_ROOM, Notes.NONE);
     }
@@ -213,6 +187,16 @@ final class Workspaces implements AutoCloseable {
       }
     }
     return null;
+  }
+
+  private StepResult tooMany() {
+    return new StepResult.Failed(
+        "53300",
+        "too many transactions are open: at most "
+            + settings.transactionsMax()
+            + ", and "
+            + settings.transactionsPerClientMax()
+            + " of one client");
   }
 
   private void setTask(Slot slot, @Nullable WorkspaceTask task) {
@@ -248,7 +232,7 @@ final class Workspaces implements AutoCloseable {
     for (Iterator<Slot> oldest = slots.values().iterator();
         oldest.hasNext() && !hasRoom(client); ) {
       Slot slot = oldest.next();
-      if (slot.owner == null && !slot.hasThread && !slot.isLeased) {
+      if (slot.owner == null && !slot.hasThread) {
         oldest.remove();
         slot.workspace.end();
       }
@@ -304,17 +288,15 @@ final class Workspaces implements AutoCloseable {
           continue;
         }
         task.reset(WorkspaceTask.Stop.INTERRUPTED);
+        task.reset(WorkspaceTask.Stop.TOO_LARGE);
         slot.running = refusal == null ? task : null;
         version = versionFor(slot, task);
-        slot.usedNanos = System.nanoTime();
-        slot.writes &= task.request.from().count() > 0;
       }
       Reply reply =
           refusal == null ? carryOut(slot, task, version) : Reply.of(task.request, refusal);
       synchronized (this) {
         slot.running = null;
-        slot.usedNanos = System.nanoTime();
-        slot.writes |= reply != null && reply.notes().has(Notes.Flag.PUBLISHES);
+
         if (reply != null && task.equals(slot.task)) {
           setTask(slot, null);
         }
@@ -346,15 +328,11 @@ final class Workspaces implements AutoCloseable {
   private @Nullable State awaitTurn(Slot slot, WorkspaceTask task) {
     Request request = task.request;
     long since = System.nanoTime();
-    boolean isTold = false;
+
     while (task.equals(slot.task)) {
       Standing now = standing();
-      boolean awaitsDrain = awaitsDrain(request);
-      if (awaitsDrain && !isTold) {
-        isTold = true;
-        reply(task, Reply.of(request, State.WAITING));
-      }
-      boolean waits = isHeld || host.overlaps().isOpen() || slot.pauses > 0 || awaitsDrain;
+
+      boolean waits = isHeld || host.overlaps().isOpen() || slot.pauses > 0;
       if (request.work() instanceof End && !isHeld) {
         return null;
       } else if (!waits && now != null) {
@@ -368,11 +346,7 @@ final class Workspaces implements AutoCloseable {
                 && (run.turn() == Turn.TOGETHER
                     ? slot.pinnedAttempt != request.attempt()
                     : now.version() < run.version());
-        if (isLeased
-            && !slot.isLeased
-            && (!header.isPinned() || slot.workspace.snapshot() != Header.NO_SNAPSHOT)) {
-          return State.LEASED;
-        } else if (!awaitsSnapshot && !isBehind) {
+        if (!awaitsSnapshot && !isBehind) {
           return null;
         }
       }
@@ -384,47 +358,6 @@ final class Workspaces implements AutoCloseable {
       await(TICK_MILLIS * 10);
     }
     return null;
-  }
-
-  /** Whether a request could make one more writer for a {@link #drain} to wait for. */
-  private boolean awaitsDrain(Request request) {
-    return (!drains.isEmpty() || System.nanoTime() - drainedUntilNanos < 0)
-        && !isLeased
-        && request.work() instanceof Run run
-        && run.turn() == Turn.LEAD
-        && request.from().count() == 0
-        && !request.header().isReadOnly();
-  }
-
-  /**
-   * Holds new transactions back, and waits for a bounded time until no other writer is busy. Any
-   * thread.
-   */
-  synchronized void drain(TransactionKey own, Runnable done) {
-    long now = System.nanoTime();
-    if (drains.size() < settings.transactionsMax()) {
-      drains.add(new Drain(own, now + CommitteeMessage.Drain.NANOS_MAX, done));
-      answerDrains(now);
-    } else {
-      done.run();
-    }
-  }
-
-  private void answerDrains(long now) {
-    for (Drain drain : List.copyOf(drains)) {
-      if (now - drain.untilNanos > 0
-          || slots.values().stream()
-              .noneMatch(slot -> !slot.key.equals(drain.own) && slot.isBusyWriter(now))) {
-        drains.remove(drain);
-        drainedUntilNanos = now + AFTER_DRAIN_NANOS;
-        drain.done.run();
-      }
-    }
-  }
-
-  /** The order has executed a command for which a {@link #drain} may have been. */
-  synchronized void endDrain() {
-    drainedUntilNanos = System.nanoTime();
   }
 
   private @Nullable Reply carryOut(Slot slot, WorkspaceTask task, long version) {
@@ -518,14 +451,14 @@ final class Workspaces implements AutoCloseable {
     synchronized (this) {
       for (Slot slot : List.copyOf(slots.values())) {
         if (now - (slot.owner == null ? slot.madeNanos + UNUSED_NANOS : slot.owner.expiryNanos())
-            > 0) {
+                > 0
+            || (host.copies().get() > 0 && slot.workspace.definingNanos(now) > DEFINING_NANOS)) {
           expire(slot);
         }
         if (slot.running != null) {
           running.add(slot.running);
         }
       }
-      answerDrains(now);
     }
     try {
       Set<Integer> blocked =
@@ -541,7 +474,7 @@ final class Workspaces implements AutoCloseable {
     running.forEach(WorkspaceTask::cancelIfStopped);
   }
 
-  /** Ends a transaction whose client is gone. */
+  /** Ends a transaction although its client has not asked for that. */
   private void expire(Slot slot) {
     if (slot.attempt != Request.UNANSWERED && !isClosed) {
       Header header =
@@ -553,8 +486,7 @@ final class Workspaces implements AutoCloseable {
               Header.NO_SNAPSHOT,
               0,
               0,
-              0,
-              false);
+              0);
       slot.attempt = Request.UNANSWERED;
       setTask(
           slot,
@@ -565,6 +497,7 @@ final class Workspaces implements AutoCloseable {
                   new CommitteeMessage.Position(0, Certificate.start(), List.of()),
                   new End(true)),
               0,
+              false,
               reply -> {}));
       if (!slot.hasThread) {
         slot.hasThread = true;
@@ -589,14 +522,11 @@ final class Workspaces implements AutoCloseable {
    * A command is over, and requests go on. The standing is null while the database awaits its
    * migration.
    */
-  synchronized void resume(@Nullable Standing now, @Nullable SchemaLease lease) {
+  synchronized void resume(@Nullable Standing now) {
     standing = now;
 
-    isLeased = lease != null;
-
     isHeld = false;
-    host.settle(
-        now == null ? 0 : now.version(), lease == null || now == null ? Drawn.NONE : lease.drawn());
+    host.settle(now == null ? 0 : now.version());
 
     notifyAll();
   }
@@ -607,7 +537,7 @@ final class Workspaces implements AutoCloseable {
   }
 
   /** Takes a transaction's snapshot. */
-  void pin(TransactionKey key, long version, boolean isInLease) throws SQLException {
+  void pin(TransactionKey key, long version) throws SQLException {
     Slot slot;
     synchronized (this) {
       slot = slots.get(key);
@@ -619,7 +549,7 @@ final class Workspaces implements AutoCloseable {
         return;
       }
       slot = slot == null ? add(key) : slot;
-      slot.isLeased = isInLease;
+
       slot.workspace.pin(version);
     }
   }
@@ -699,27 +629,21 @@ final class Workspaces implements AutoCloseable {
   }
 
   /**
-   * Like {@link #giveWay}, and only the snapshots from before the lease are open in the engine.
-   * They wait for its end.
+   * Like {@link #hold}, and no transaction has changed the schema, so that all tables can be read.
    */
-  void makeWay() {
-    giveWay();
-    end(slot -> slot.isLeased || slot.workspace.snapshot() == Header.NO_SNAPSHOT);
+  void endDefinitions() {
+    List<Slot> all = held();
+    synchronized (this) {
+      all.stream().filter(slot -> slot.workspace.schema().isChanged()).forEach(Workspaces::undo);
+    }
   }
 
   /** Like {@link #hold}, and no transaction is open in the engine. */
   void endAll() {
     giveWay();
-    end(slot -> true);
-  }
-
-  private synchronized void end(Predicate<Slot> ends) {
-    for (Slot slot : slots.values().stream().filter(ends).toList()) {
-
-      slot.workspace.end();
-      if (slot.owner == null) {
-        slots.remove(slot.key);
-      }
+    synchronized (this) {
+      slots.values().forEach(slot -> slot.workspace.end());
+      slots.values().removeIf(slot -> slot.owner == null);
     }
   }
 

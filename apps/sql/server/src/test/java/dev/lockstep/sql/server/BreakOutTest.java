@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Snapshot;
+import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.engine.Engine;
 import java.io.ByteArrayInputStream;
@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BreakOutTest {
   private Engine engine;
   private SqlService service;
+  private LoneCommittee committee;
 
   @BeforeEach
   void start() throws Exception {
@@ -35,7 +36,8 @@ class BreakOutTest {
         TestServices.on(
             engine,
             new Verification(
-                0, 1, new byte[1], bytes -> bytes, (replica, bytes, signature) -> false));
+                0, 1, new byte[1], bytes -> bytes, (replica, bytes, signature) -> true));
+    committee = new LoneCommittee(service, this::order);
   }
 
   @AfterEach
@@ -54,7 +56,7 @@ class BreakOutTest {
         "SELECT 1 \uD840\uDC00$$; CREATE SCHEMA hidden; -- $$"
       })
   void aClientHidesNothingWhereTheEngineWouldFindIt(String sql) throws Exception {
-    order(sql);
+    committee.run(sql);
     assertThat(engine.schemas()).doesNotContain("hidden");
   }
 
@@ -86,8 +88,8 @@ class BreakOutTest {
         "TRUNCATE TABLE t"
       })
   void whatAClientHasDefinedIsTakenUp(String sql) throws Exception {
-    order("CREATE TABLE t (v INT PRIMARY KEY)");
-    assertThat(order(sql)).isInstanceOf(SqlReply.Result.class);
+    committee.run("CREATE TABLE t (v INT PRIMARY KEY)");
+    assertThat(committee.run(sql)).isInstanceOf(SqlReply.Result.class);
     byte[] state = bytes(service.snapshot());
     service.restore(new ByteArrayInputStream(state));
     assertThat(bytes(service.snapshot())).isEqualTo(state);
@@ -101,11 +103,10 @@ class BreakOutTest {
     }
   }
 
-  private SqlReply order(String sql) throws Exception {
-    SqlStep step = Scratch.step(sql);
+  private SqlReply order(SqlCommand command) throws RefusedException {
+
     MessageContext context =
         new MessageContext(new MessageContext.BatchContext(1, 0, 0, 1, 0), new UUID(1, 2), 1, 1, 0);
-    return SqlReply.decode(
-        service.executeOrdered(new SqlCommand.ExecuteNow("", step).encode(), context));
+    return SqlReply.decode(service.executeOrdered(command.encode(), context));
   }
 }

@@ -8,15 +8,10 @@ import dev.lockstep.config.Grants;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.view.Access;
 import dev.lockstep.sql.message.Certificate;
-import dev.lockstep.sql.message.ExportRequest;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlCommand;
-import dev.lockstep.sql.message.SqlCommand.AskDrawn;
-import dev.lockstep.sql.message.SqlCommand.Begin;
 import dev.lockstep.sql.message.SqlCommand.BeginRead;
 import dev.lockstep.sql.message.SqlCommand.CheckLock;
-import dev.lockstep.sql.message.SqlCommand.ExecuteNow;
-import dev.lockstep.sql.message.SqlCommand.Lease;
 import dev.lockstep.sql.message.SqlCommand.Lock;
 import dev.lockstep.sql.message.SqlCommand.MoveSequences;
 import dev.lockstep.sql.message.SqlCommand.Part;
@@ -25,12 +20,8 @@ import dev.lockstep.sql.message.SqlCommand.Publish;
 import dev.lockstep.sql.message.SqlCommand.Repair;
 import dev.lockstep.sql.message.SqlCommand.Replace;
 import dev.lockstep.sql.message.SqlCommand.Reserve;
-import dev.lockstep.sql.message.SqlCommand.Rollback;
 import dev.lockstep.sql.message.SqlCommand.SharedLock;
-import dev.lockstep.sql.message.SqlCommand.Suspect;
 import dev.lockstep.sql.message.SqlCommand.Verify;
-import dev.lockstep.sql.message.SqlStatement;
-import dev.lockstep.sql.message.SqlStep;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -40,12 +31,6 @@ class CommandNeedsTest {
   private static final byte[] HASH = new byte[ResultHash.BYTES];
   private static final Lock LOCK = new Lock(Lock.Action.TAKE, 1, 1);
 
-  private static ExecuteNow now(String sql) {
-    return new ExecuteNow(
-        "",
-        new SqlStep.Checked(new SqlStep.Execute(SqlStatement.of(sql), List.of()), 0, 0, List.of()));
-  }
-
   /** By the first of the roles monitor, reader, writer and admin that may send them. */
   private static final List<List<SqlCommand>> TABLE =
       List.of(
@@ -53,34 +38,26 @@ class CommandNeedsTest {
           List.of(
               new BeginRead(1, ""),
               new Pin(1, 0),
-              new CheckLock(1, 1, 1),
-              new Rollback(1),
+              new CheckLock(1, 1),
               new Verify(),
-              now(ExportRequest.SEQUENCES)),
+              new SqlCommand.ListSequences(0)),
           List.of(
-              new Begin(1, ""),
-              new SqlCommand.Commit(1, List.of(), Map.of()),
-              now("DELETE FROM t"),
-              now(ExportRequest.raise(1)),
+              new SqlCommand.ListSequences(1),
               new Reserve("s", 1),
-              new Suspect(1),
               new Repair(1, "", SIGNED),
               LOCK,
               new SharedLock(LOCK),
-              new Lease(Lease.Action.TAKE, 1, 0),
-              new Publish(new Certificate(1, HASH, List.of(), Map.of()), List.of()),
-              new Part(1, 0, 1, new byte[1]),
+              new Publish(new Certificate(1, HASH, List.of(), Map.of()), List.of(), false),
+              new Part(1, 0, 1, new byte[1], false),
               new Replace(0),
-              new MoveSequences(List.of()),
-              new AskDrawn()),
+              new MoveSequences(List.of())),
           List.of(
               new SqlCommand.RecordLocale(HASH, SIGNED),
               new SqlCommand.Migrate(
                   new SqlCommand.RecordLocale(HASH, SIGNED),
                   Map.of("view v", List.of("CREATE VIEW v AS SELECT 1"))),
-              now("/* a /* b */ */ -- c\ndrop table t"),
-              now("TRUNCATE t"),
-              now("CREATE FUNCTION f(int) RETURNS int RETURN $1")));
+              new Publish(new Certificate(1, HASH, List.of(), Map.of()), List.of(), true),
+              new Part(1, 0, 1, new byte[1], true)));
 
   @Test
   void eachRoleMaySendOnlyItsOwn() {
@@ -90,7 +67,7 @@ class CommandNeedsTest {
       Grants grants = policy.grants(new ClientId(0, 1), Enrolment.of("acme", "a", roles.get(role)));
       for (int least = 0; least < TABLE.size(); least++) {
         for (SqlCommand command : TABLE.get(least)) {
-          assertThat(grants.refusalOf(CommandNeeds.of(command.encode(), null)) == null)
+          assertThat(grants.refusalOf(CommandNeeds.of(command.encode())) == null)
               .as("%s as %s", command, roles.get(role))
               .isEqualTo(role >= least);
         }

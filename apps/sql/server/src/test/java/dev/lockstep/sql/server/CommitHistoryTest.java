@@ -18,8 +18,9 @@ class CommitHistoryTest {
   private static boolean conflicts(CommitHistory history, long key, long version) {
     RowChanges changes = new RowChanges();
     changes.locks().add(new RowLock("t", key, RowLock.Mode.UPDATE));
-    return history.missesEarlierHolder(
-        new StatementEffect(version, true, true, false, "", Set.of("t"), changes, List.of()));
+    return history.hasPassed(
+        new StatementEffect(
+            version, true, true, false, Set.of("t"), Set.of(), changes, List.of(), null));
   }
 
   @Test

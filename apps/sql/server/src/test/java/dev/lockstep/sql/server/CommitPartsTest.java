@@ -20,7 +20,7 @@ class CommitPartsTest {
   private final CommitParts parts = new CommitParts();
 
   private static SqlCommand.Part part(long transaction, int offset, int total) {
-    return new SqlCommand.Part(transaction, offset, total, new byte[] {(byte) offset});
+    return new SqlCommand.Part(transaction, offset, total, new byte[] {(byte) offset}, false);
   }
 
   @Test
@@ -39,8 +39,8 @@ class CommitPartsTest {
   @Test
   void oneClientLeavesRoomAndASilentOneLosesIt() throws RefusedException {
     assertThat(parts.add(CLIENT, part(1, 0, LARGEST), 0)).isEmpty();
-    assertThat(parts.add(CLIENT, part(2, 0, LARGEST), 0)).isEmpty();
-    assertThat(parts.add(CLIENT, part(3, 0, 2), 0)).isNull();
+
+    assertThat(parts.add(CLIENT, part(2, 0, 2), 0)).isNull();
     assertThat(parts.add(OTHER, part(1, 0, LARGEST), 1)).isEmpty();
     assertThat(parts.add(OTHER, part(2, 0, 2), 1)).isNull();
 
@@ -48,7 +48,7 @@ class CommitPartsTest {
 
     assertThat(parts.add(CLIENT, part(1, 1, LARGEST), 2)).isNull();
     assertThat(parts.add(OTHER, part(1, 1, LARGEST), 2)).isEmpty();
-    assertThat(parts.add(OTHER, part(2, 0, 2), 2)).isEmpty();
+    assertThat(parts.add(CLIENT, part(2, 0, 2), 2)).isEmpty();
   }
 
   @Test
@@ -58,7 +58,7 @@ class CommitPartsTest {
             part(1, 0, LARGEST + 1),
             part(1, -1, 5),
             part(1, Integer.MAX_VALUE, 5),
-            new SqlCommand.Part(1, 0, 0, new byte[0]))) {
+            new SqlCommand.Part(1, 0, 0, new byte[0], false))) {
       assertThatThrownBy(() -> parts.add(CLIENT, part, 0)).isInstanceOf(RefusedException.class);
     }
   }

@@ -67,13 +67,13 @@ class LocalFailuresTest {
   @Test
   void anUnexpectedErrorOnTheThreadOfAStepStopsTheReplica() throws Exception {
     UUID client = new UUID(3, 4);
-    replica.order(client, new SqlCommand.Begin(1, ""));
+    replica.order(client, new SqlCommand.BeginRead(1, ""));
     replica
         .service
         .speculation()
         .operation(
             client,
-            new SessionMessage.Operation(1, 0, 0, true, Scratch.step("SELECT 1")),
+            new SessionMessage.Operation(1, 0, 0, Scratch.step("SELECT 1")),
             1,
             answer -> {
               throw new IllegalStateException("a bug");
@@ -90,7 +90,7 @@ class LocalFailuresTest {
   void aDefinitionFailsOnlyWhereAllFail(FailureKind failure) throws Exception {
 
     kind = failure;
-    assertBrokenOnlyIfLocal(replica.run(FAILING_DEFINITION));
+    assertBrokenOnlyIfLocal(replica.define(FAILING_DEFINITION));
   }
 
   @ParameterizedTest
@@ -99,7 +99,8 @@ class LocalFailuresTest {
 
     kind = failure;
     assertThatThrownBy(() -> database().analyzer().analyze("", UNDESCRIBABLE))
-        .isInstanceOf(DatabaseBroken.class);
+        .isInstanceOf(
+            failure == FailureKind.FATAL ? DatabaseBroken.class : Database.Disturbed.class);
   }
 
   private Database database() {

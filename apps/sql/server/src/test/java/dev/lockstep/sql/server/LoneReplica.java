@@ -6,14 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.RefusedException;
-import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStatement;
-import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
-import dev.lockstep.sql.message.WrittenRows;
-import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.PostgresServer;
@@ -22,21 +18,18 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** One replica without a network, which is given the commands of a log. */
 final class LoneReplica implements AutoCloseable {
-  private static final UUID CLIENT = new UUID(1, 2);
 
   final Engine engine;
   final SqlService service;
+  final LoneCommittee committee;
 
   /** Why it has stopped, if it has. */
   final List<String> stops = new CopyOnWriteArrayList<>();
@@ -68,6 +61,7 @@ final class LoneReplica implements AutoCloseable {
               }
             },
             new Outcomes(data, skipped));
+    committee = new LoneCommittee(service, this::order);
   }
 
   static LoneReplica start(Path data, String... skipped) throws SQLException {
@@ -76,7 +70,7 @@ final class LoneReplica implements AutoCloseable {
 
   /** The same command at the same position has the same time and seed. */
   SqlReply order(SqlCommand command) throws RefusedException {
-    return order(CLIENT, command);
+    return order(LoneCommittee.CLIENT, command);
   }
 
   SqlReply order(UUID client, SqlCommand command) throws RefusedException {
@@ -89,13 +83,18 @@ final class LoneReplica implements AutoCloseable {
             command.encode(), new MessageContext(batch, client, 1, position, 0)));
   }
 
-  /** Orders each as a transaction; returns the last reply. */
+  /** Runs and commits each as a transaction; returns the last reply. */
   SqlReply run(String... statements) throws RefusedException {
     SqlReply last = null;
     for (String sql : statements) {
-      last = order(new SqlCommand.ExecuteNow("", Scratch.step(sql)));
+      last = committee.run(sql);
     }
     return last;
+  }
+
+  /** Orders definitions as one transaction, which other replicas have run. */
+  SqlReply define(String... statements) throws RefusedException {
+    return order(LoneCommittee.definitions(service, statements));
   }
 
   String rows(String sql) throws RefusedException {
@@ -119,33 +118,6 @@ final class LoneReplica implements AutoCloseable {
     return service.speculation().database().state().definitions().stream()
         .map(Definition::sql)
         .toList();
-  }
-
-  /** Begins a transaction, and returns the commit for these statements on the present rows. */
-  SqlCommand.Commit prepare(long transaction, String... statements) throws Exception {
-    assertThat(order(new SqlCommand.Begin(transaction, ""))).isInstanceOf(SqlReply.Begun.class);
-    EngineTransaction trial = engine.begin("", Engine.Patience.SHORT);
-    TransactionRun run =
-        new TransactionRun(
-            service.speculation().database(),
-            trial,
-            "",
-            new Plan.Circumstances(0, 0),
-            TransactionRun.Role.SPECULATIVE);
-    List<SqlCommand.Claim> claims = new ArrayList<>();
-    Map<Integer, WrittenRows> written = new HashMap<>();
-    for (String sql : statements) {
-      SqlStep step = Scratch.step(sql);
-      StepResult result = run.next(step, TransactionRun::givenIds);
-      assertThat(result.failureOrNull()).isNull();
-      if (result instanceof StepResult.Wrote wrote && wrote.rows().length > 0) {
-        written.put(claims.size(), new WrittenRows(ResultHash.withoutRows(wrote), wrote.rows()));
-      }
-      claims.add(new SqlCommand.Claim(step, ResultHash.of(result)));
-    }
-    trial.rollback();
-    return new SqlCommand.Commit(
-        transaction, claims, Map.of(0, new byte[1], 1, new byte[1]), written);
   }
 
   /** Reads the database without the order. */

@@ -3,11 +3,13 @@ package dev.lockstep.sql.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.sql.message.SqlCommand;
-import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.determinism.Analysis;
+import dev.lockstep.sql.server.engine.RowChanges;
+import dev.lockstep.sql.server.engine.RowLock;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,20 +19,33 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Tag("integration")
 class OrderedChecksTest {
-  private static final String LOCK = "select id from t where id = 1 for update";
 
   @Test
   void aCheckpointKeepsTheLocksThatOpenTransactionsConflictWith() throws Exception {
     try (LoneReplica one = LoneReplica.start(null);
         LoneReplica two = LoneReplica.start(null)) {
-      one.run("create table t (id int primary key)", "insert into t values (1)");
-      SqlCommand.Commit late = one.prepare(1, LOCK);
-      assertThat(one.order(one.prepare(2, LOCK))).isInstanceOf(SqlReply.Committed.class);
+      one.run("create table t (id int primary key)", "insert into t values (1), (2)");
+      long snapshot = one.service.speculation().database().state().version;
+      assertThat(one.order(lock(1, snapshot))).isInstanceOf(SqlReply.Committed.class);
       two.restore(one.checkpoint());
-      assertThat(two.order(late))
-          .isEqualTo(one.order(late))
-          .isEqualTo(new SqlReply.Failed(SqlFailure.conflict()));
+
+      assertThat(two.order(lock(1, snapshot)))
+          .isEqualTo(one.order(lock(1, snapshot)))
+          .isEqualTo(Publication.PASSED);
+      assertThat(two.order(lock(2, snapshot))).isInstanceOf(SqlReply.Committed.class);
     }
+  }
+
+  /** The commit of a transaction at JDBC's default level that has locked one row. */
+  private static SqlCommand lock(int id, long snapshot) {
+    RowChanges changes = new RowChanges();
+    changes
+        .locks()
+        .add(new RowLock("\"public\".\"t\"", RowLock.keyOf("(" + id + ")"), RowLock.Mode.UPDATE));
+    StatementEffect effect =
+        new StatementEffect(
+            snapshot, true, true, false, Set.of(), Set.of(), changes, List.of(), null);
+    return LoneCommittee.commitOf(id, List.of(effect.encode()), false);
   }
 
   @Test
@@ -38,13 +53,14 @@ class OrderedChecksTest {
     try (LoneReplica replica = LoneReplica.start(null)) {
       replica.run("create table t (id int)");
       replica.order(new SqlCommand.Lock(SqlCommand.Lock.Action.TAKE, 7, 1));
-      replica.prepare(1);
-      replica.run("insert into t values (1)");
+      long snapshot = replica.service.speculation().database().state().version;
+      replica.run("select pg_notify('c', '')::text");
       replica.clockMicros += SqlCommand.Lock.LEASE_MICROS;
       replica.order(new SqlCommand.Lock(SqlCommand.Lock.Action.TAKE, 7, 2));
-      assertThat(replica.order(new SqlCommand.CheckLock(7, 1, -1)))
+      assertThat(replica.order(new SqlCommand.CheckLock(7, snapshot)))
           .isInstanceOf(SqlReply.Failed.class);
-      assertThat(replica.order(new SqlCommand.CheckLock(8, 1, -1))).isEqualTo(new SqlReply.Done());
+      assertThat(replica.order(new SqlCommand.CheckLock(8, snapshot)))
+          .isEqualTo(new SqlReply.Done());
     }
   }
 
@@ -61,7 +77,7 @@ class OrderedChecksTest {
     }
   }
 
-  /** What is proved is not slowed down by vouchers, whatever its words are. */
+  /** Every replica can execute what is proved, whatever its words are. */
   @Test
   void ordinaryStatementsAreProved() throws Exception {
     try (LoneReplica replica = LoneReplica.start(null)) {

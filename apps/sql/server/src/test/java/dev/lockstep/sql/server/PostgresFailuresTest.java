@@ -76,12 +76,11 @@ class PostgresFailuresTest {
     SqlStep step = Scratch.step("select give_up()");
     CompletableFuture<SessionMessage.Answer> answer = new CompletableFuture<>();
 
-    replica.order(client, new SqlCommand.Begin(1, ""));
+    replica.order(client, new SqlCommand.BeginRead(1, ""));
     replica
         .service
         .speculation()
-        .operation(
-            client, new SessionMessage.Operation(1, 0, 0, true, step), 100, answer::complete);
+        .operation(client, new SessionMessage.Operation(1, 0, 0, step), 100, answer::complete);
 
     assertThat(answer.get().result().failureOrNull().sqlState()).isEqualTo("57014");
   }
@@ -100,7 +99,7 @@ class PostgresFailuresTest {
           "do $$ declare n int := 0; begin loop n := n + 1; perform pg_advisory_lock(n); end loop;"
               + " exception when out_of_memory then"
               + " perform pg_advisory_unlock(i) from generate_series(1, 100) i; end $$");
-      reply = replica.run("create table wide (" + columns + ")");
+      reply = replica.define("create table wide (" + columns + ")");
       statement.execute("select pg_advisory_unlock_all()");
     }
 
@@ -122,7 +121,7 @@ class PostgresFailuresTest {
       own.run("create table t (id int primary key)");
       admin.setAutoCommit(false);
       statement.execute("lock table t in row exclusive mode");
-      FutureTask<SqlReply> definition = new FutureTask<>(() -> own.run(sql));
+      FutureTask<SqlReply> definition = new FutureTask<>(() -> own.define(sql));
       new Thread(definition).start();
       String cancel = "select pg_cancel_backend(pid) from pg_locks where not granted";
       while (!definition.isDone() && !statement.executeQuery(cancel).next()) {
@@ -131,7 +130,10 @@ class PostgresFailuresTest {
       admin.rollback();
 
       assertThat(definition.get()).isInstanceOf(SqlReply.Broken.class);
-      assertThat(own.stops).singleElement().asString().contains("a definition failed");
+      assertThat(own.stops)
+          .singleElement()
+          .asString()
+          .contains("a definition or a large change failed");
     }
   }
 }

@@ -9,7 +9,6 @@ import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.engine.Engine;
-import java.sql.SQLException;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -30,15 +29,20 @@ class ReadsTest {
   private final BlockingQueue<SessionMessage.Answer> answers = new LinkedBlockingQueue<>();
   private Engine engine;
   private SqlService service;
+  private LoneCommittee committee;
   private long sequence;
 
   @BeforeEach
-  void start() throws SQLException {
+  void start() throws Exception {
     engine = Scratch.engine();
     service =
         TestServices.on(
             engine,
             new Verification(0, 1, new byte[0], bytes -> bytes, (id, bytes, signature) -> true));
+    committee =
+        new LoneCommittee(
+            service,
+            command -> SqlReply.decode(service.executeOrdered(command.encode(), context())));
     change("CREATE TABLE t (id INT PRIMARY KEY)");
   }
 
@@ -54,9 +58,8 @@ class ReadsTest {
         new MessageContext.BatchContext(sequence, 0, 0, sequence, 0), CLIENT, 1, sequence, 0);
   }
 
-  private void change(String sql) {
-    SqlStep step = Scratch.step(sql);
-    service.executeOrdered(new SqlCommand.ExecuteNow("", step).encode(), context());
+  private void change(String sql) throws RefusedException {
+    committee.run(sql);
   }
 
   private long begin(boolean ordered) throws RefusedException {
@@ -81,8 +84,7 @@ class ReadsTest {
     SqlStep step = Scratch.step("SELECT COUNT(*) FROM t");
     service
         .speculation()
-        .operation(
-            CLIENT, new SessionMessage.Operation(number, 0, index, true, step), 100, answers::add);
+        .operation(CLIENT, new SessionMessage.Operation(number, 0, index, step), 100, answers::add);
     return answers.poll(index == 0 ? 20_000 : 2_000, TimeUnit.MILLISECONDS);
   }
 

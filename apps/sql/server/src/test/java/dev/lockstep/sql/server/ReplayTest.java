@@ -3,6 +3,7 @@ package dev.lockstep.sql.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +25,9 @@ class ReplayTest {
 
   @TempDir Path data;
 
+  private SqlCommand colliding;
+  private SqlCommand insert;
+
   private LoneReplica started(String... skipped) throws Exception {
     LoneReplica replica = LoneReplica.start(data, skipped);
 
@@ -31,11 +35,15 @@ class ReplayTest {
     return replica;
   }
 
-  /** The first run meets a value that no later one finds. Returns its checkpoint. */
+  /** Only the first run finds a key free. Returns its checkpoint. */
   private byte[] acknowledgeWhatCannotBeRepeated() throws Exception {
     try (LoneReplica first = started()) {
-      first.alter("update t set v = 20");
-      first.run(UPDATE, "insert into t values (2, 0)");
+      first.alter("delete from t");
+      colliding =
+          LoneCommittee.commitOf(first.committee.lead("insert into t values (1, 20)", 1000));
+      first.order(colliding);
+      insert = LoneCommittee.commitOf(first.committee.lead("insert into t values (2, 0)", 1000));
+      first.order(insert);
       return first.checkpoint();
     }
   }
@@ -58,11 +66,11 @@ class ReplayTest {
   }
 
   @Test
-  void otherRowsWithTheSameCountStopTheReplicaUntilTheCommandIsSkipped() throws Exception {
+  void rowsThatDoNotFitStopTheReplicaUntilTheCommandIsSkipped() throws Exception {
     acknowledgeWhatCannotBeRepeated();
     String command;
     try (LoneReplica again = started()) {
-      assertThat(again.run(UPDATE)).isInstanceOf(SqlReply.Broken.class);
+      assertThat(again.order(colliding)).isInstanceOf(SqlReply.Broken.class);
       assertThat(again.run("select v from t")).isInstanceOf(SqlReply.Broken.class);
       assertThat(again.stops)
           .singleElement()
@@ -72,7 +80,8 @@ class ReplayTest {
     }
 
     try (LoneReplica skipping = started(command)) {
-      skipping.run(UPDATE, "insert into t values (2, 0)");
+      skipping.order(colliding);
+      skipping.order(insert);
       assertThat(skipping.rows("select v from t order by id")).isEqualTo("[[10], [0]]");
       assertThat(skipping.stops).isEmpty();
     }

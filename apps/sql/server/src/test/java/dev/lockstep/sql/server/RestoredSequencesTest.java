@@ -2,10 +2,8 @@ package dev.lockstep.sql.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.sql.message.ExportRequest;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.engine.SequenceState;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -67,12 +65,7 @@ class RestoredSequencesTest {
   }
 
   private static SqlReply raise(LoneReplica replica, int count) throws Exception {
-    return execute(replica, ExportRequest.raise(count));
-  }
-
-  private static SqlReply execute(LoneReplica replica, String sql) throws Exception {
-    SqlStep step = Scratch.step(sql);
-    return replica.order(new SqlCommand.ExecuteNow("", step));
+    return replica.order(new SqlCommand.ListSequences(count));
   }
 
   /** Also after a start from a checkpoint, which repeats the refused command. */

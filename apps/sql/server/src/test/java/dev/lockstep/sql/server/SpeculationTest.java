@@ -63,10 +63,7 @@ class SpeculationTest {
     BlockingQueue<SessionMessage.Answer> answers = new LinkedBlockingQueue<>();
     SqlStep step = Scratch.step(sql);
     speculation.operation(
-        client,
-        new SessionMessage.Operation(transaction, 0, index, true, step),
-        BYTES,
-        answers::add);
+        client, new SessionMessage.Operation(transaction, 0, index, step), BYTES, answers::add);
     return answers;
   }
 
@@ -74,15 +71,13 @@ class SpeculationTest {
     return answer.result() instanceof StepResult.Failed failed ? failed.failure().sqlState() : "";
   }
 
-  private SpeculativeTransaction begin(long transaction, boolean readOnly) {
+  private SpeculativeTransaction begin(long transaction) {
     return speculation.begin(
         new SpeculativeTransaction.Beginning(
             new TransactionKey(CLIENT, transaction),
-            database.begin("", readOnly ? Engine.Patience.SHORT : Engine.Patience.LONG),
+            database.begin("", Engine.Patience.SHORT),
             "",
             new Plan.Circumstances(0, 0),
-            readOnly,
-            0,
             0));
   }
 
@@ -105,19 +100,8 @@ class SpeculationTest {
   }
 
   @Test
-  void stepsThatWereDoneAreBounded() throws InterruptedException {
-    begin(1, false);
-    String found = "";
-    for (int i = 0; found.isEmpty(); i++) {
-      found = state(send(CLIENT, 1, i, "SELECT 1").take());
-    }
-    assertThat(found).isEqualTo("54000");
-    assertThat(budget.bytes()).isLessThanOrEqualTo(BUDGET / 2);
-  }
-
-  @Test
   void whatOnlyReadsMayGoOnForEver() throws InterruptedException {
-    begin(1, true);
+    begin(1);
     for (int i = 0; i < 2 * BUDGET / BYTES; i++) {
       assertThat(state(send(CLIENT, 1, i, "SELECT 1").take())).isEmpty();
     }
@@ -134,7 +118,7 @@ class SpeculationTest {
 
   @Test
   void aStatementThatOverflowsTheStackFailsAlone() throws InterruptedException {
-    begin(1, false);
+    begin(1);
     assertThat(state(send(CLIENT, 1, 0, "SELECT " + "-(".repeat(90) + "1" + ")".repeat(90)).take()))
         .isEmpty();
     assertThat(state(send(CLIENT, 1, 1, "SELECT " + "- ".repeat(50_000) + "1").take()))

@@ -70,10 +70,11 @@ class TenureTest {
             false,
             true,
             false,
-            "",
+            Set.of(),
             Set.of(),
             new RowChanges(),
-            List.of());
+            List.of(),
+            null);
     Endorsement endorsement = new Endorsement(tenure, SIGNATURE);
     return new SqlCommand.Publish(
         new Certificate(
@@ -81,7 +82,8 @@ class TenureTest {
             Certificate.start(),
             List.of(effect.encode()),
             Map.of(0, endorsement, 1, endorsement)),
-        List.of());
+        List.of(),
+        false);
   }
 
   private boolean commitsAfter(SqlCommand between) throws Exception {
@@ -109,9 +111,9 @@ class TenureTest {
   }
 
   private Workspace withEffect(WorkspaceHost host) throws SQLException {
-    Workspace workspace = new Workspace(database().workspaces(), host);
+    Workspace workspace = new Workspace(database(), host);
     workspace.begin("", true, List.of()).enter("", PostgresWorkspace.Context.waiting(0));
-    workspace.add(new byte[0], Map.of(), false);
+    workspace.add(new byte[0], workspace.schema(), false);
     return workspace;
   }
 

@@ -2,152 +2,162 @@ package dev.lockstep.sql.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.api.MessageContext;
-import dev.lockstep.services.command.RefusedException;
-import dev.lockstep.sql.message.ResultHash;
-import dev.lockstep.sql.message.SessionMessage;
+import dev.lockstep.api.Snapshot;
+import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.SqlCommand;
-import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.message.SqlStep;
-import dev.lockstep.sql.message.SqlVoucher;
-import dev.lockstep.sql.message.StepResult;
-import dev.lockstep.sql.message.WrittenRows;
-import dev.lockstep.sql.server.engine.Engine;
-import java.sql.SQLException;
-import java.util.Arrays;
+import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What may take long is ordered in vain, unless a correct replica vouches that it has done it. */
+/** What every replica executes at a commit, and on which state. */
 @Timeout(60)
 @Tag("integration")
 class TrialTest {
-  private static final UUID CLIENT = new UUID(1, 2);
-  private static final byte[] CLUSTER = {7};
-  private static final String HEAVY = "INSERT INTO t SELECT x FROM generate_series(1, 3) x";
-  private static final SqlStep STEP = Scratch.step(HEAVY);
+  private static final String HEAVY = "INSERT INTO t SELECT x FROM generate_series(1, 300) x";
 
-  private Engine engine;
-  private Verification verification;
-  private SqlService service;
-  private long sequence;
-  private Map<Integer, WrittenRows> written;
+  /** Enough for a statement, but not for its rows. */
+  private static final int BYTES = 1000;
 
-  /** Each replica signs by adding its number. */
-  private static byte[] sign(int replica, byte[] statement) {
-    byte[] signature = Arrays.copyOf(statement, statement.length + 1);
-    signature[statement.length] = (byte) replica;
-    return signature;
-  }
+  private LoneReplica replica;
 
   @BeforeEach
-  void start() throws SQLException {
-    engine = Scratch.engine();
-    verification =
-        new Verification(
-            0,
-            1,
-            CLUSTER,
-            statement -> sign(0, statement),
-            (replica, statement, signature) -> Arrays.equals(signature, sign(replica, statement)));
-    service = TestServices.on(engine, verification);
-    order(now("CREATE TABLE t (id INT PRIMARY KEY)"));
+  void start() throws Exception {
+    replica = LoneReplica.start(null);
+    replica.define("CREATE TABLE t (id INT PRIMARY KEY)", "CREATE TABLE u (id INT)");
   }
 
   @AfterEach
   void end() {
-    service.close();
-    engine.close();
-  }
-
-  private static SqlCommand now(String sql) {
-    return new SqlCommand.ExecuteNow("", Scratch.step(sql));
-  }
-
-  private SqlReply order(SqlCommand command) {
-    sequence++;
-    try {
-      return SqlReply.decode(
-          service.executeOrdered(
-              command.encode(),
-              new MessageContext(
-                  new MessageContext.BatchContext(sequence, 0, 0, sequence, 0),
-                  CLIENT,
-                  1,
-                  sequence,
-                  0)));
-    } catch (RefusedException e) {
-      throw new AssertionError(e);
+    if (replica != null) {
+      replica.close();
+      assertThat(replica.stops).isEmpty();
     }
   }
 
-  private boolean isRefused(SqlCommand command) {
-    return order(command) instanceof SqlReply.Failed failed
-        && failed.failure().equals(SqlFailure.untried());
+  /** The commit of a statement whose locks are gone. */
+  private SqlCommand.Publish commitOf(String sql) throws Exception {
+    SqlCommand.Publish commit = LoneCommittee.commitOf(replica.committee.lead(sql, BYTES));
+    replica.committee.end();
+    return commit;
   }
 
-  /** Does the step of a transaction ahead of the order, and says what it came to. */
-  private SqlCommand.Claim begin(long transaction) throws InterruptedException {
-    order(new SqlCommand.Begin(transaction, ""));
-    BlockingQueue<SessionMessage.Answer> answers = new LinkedBlockingQueue<>();
-    service
-        .speculation()
-        .operation(
-            CLIENT, new SessionMessage.Operation(transaction, 0, 0, true, STEP), 100, answers::add);
-    StepResult.Wrote wrote = (StepResult.Wrote) answers.take().result();
-    written = Map.of(0, new WrittenRows(ResultHash.withoutRows(wrote), wrote.rows()));
-    return new SqlCommand.Claim(STEP, ResultHash.of(wrote));
+  private String count() throws Exception {
+    return replica.read("SELECT count(*) FROM t");
   }
 
   @Test
-  void aStatementAloneIsNotDoneWhereItIsOrdered() {
-    assertThat(isRefused(new SqlCommand.ExecuteNow("", STEP))).isTrue();
-    assertThat(isRefused(now("INSERT INTO t VALUES (1)"))).isFalse();
+  void aStatementStandsForTooManyRowsDespiteCommitsOnOtherTables() throws Exception {
+    SqlCommand commit = commitOf(HEAVY);
+    replica.run("INSERT INTO u VALUES (1)");
+
+    assertThat(replica.order(commit)).isInstanceOf(SqlReply.Committed.class);
+    replica.restore(replica.checkpoint());
+    assertThat(count()).isEqualTo("[[300]]");
   }
 
   @Test
-  void twoReplicasVouchForATransaction() throws InterruptedException {
-    List<SqlCommand.Claim> claims = List.of(begin(5));
-    assertThat(isRefused(new SqlCommand.Commit(5, claims, Map.of(), written))).isTrue();
-    SpeculativeTransaction.Trial trial =
-        service.speculation().trialOrNull(CLIENT, new SessionMessage.Vouch(5, 0, 1));
-    assertThat(trial.digest()).isEqualTo(SqlVoucher.digest(5, claims));
-    byte[] own = verification.vouch(CLIENT, trial);
-    byte[] others =
-        sign(2, SqlVoucher.statement(CLUSTER, CLIENT, trial.position(), trial.digest()));
-    assertThat(isRefused(new SqlCommand.Commit(5, claims, Map.of(0, own), written))).isTrue();
-    assertThat(isRefused(new SqlCommand.Commit(5, claims, Map.of(0, own, 1, others), written)))
-        .isTrue();
-    assertThat(order(new SqlCommand.Commit(5, claims, Map.of(0, own, 2, others), written)))
+  void oneThatDependsOnTheOrderOfRowsDoesNot() throws Exception {
+    assertThat(
+            replica
+                .committee
+                .lead(HEAVY + " ON CONFLICT DO NOTHING", BYTES)
+                .result()
+                .failureOrNull()
+                .sqlState())
+        .isEqualTo("54000");
+  }
+
+  @Test
+  void itIsNotExecutedAfterACommitOnATableThatItHasReadOrAfterADefinition() throws Exception {
+    for (String between : List.of("INSERT INTO u VALUES (-1)", "COMMENT ON TABLE u IS 'x'")) {
+      SqlCommand commit = commitOf(HEAVY + " WHERE x NOT IN (SELECT id FROM u)");
+      replica.run(between);
+      replica.restore(replica.checkpoint());
+
+      assertThat(replica.order(commit)).as(between).isEqualTo(Publication.PASSED);
+      assertThat(count()).isEqualTo("[[0]]");
+    }
+  }
+
+  @Test
+  void itIsUndoneIfItWritesOtherRows() throws Exception {
+    SqlCommand commit = commitOf(HEAVY + " WHERE x NOT IN (SELECT id FROM u)");
+    replica.alter("INSERT INTO u VALUES (2)");
+
+    assertThat(replica.order(commit)).isEqualTo(Publication.PASSED);
+    assertThat(count()).isEqualTo("[[0]]");
+  }
+
+  @Test
+  void aDefinitionNeedsTwoEndorsementsAndItsRight() throws Exception {
+    Certificate whole = commitOf("DROP TABLE t").certificate();
+    Certificate half =
+        new Certificate(
+            whole.transaction(),
+            whole.previous(),
+            whole.effects(),
+            Map.of(0, whole.endorsements().get(0)));
+    byte[] bytes = new SqlCommand.Publish(whole, List.of(), true).encode();
+
+    for (SqlCommand command :
+        List.of(
+            new SqlCommand.Publish(half, List.of(), true),
+            new SqlCommand.Publish(whole, List.of(), false),
+            new SqlCommand.Part(1, 0, bytes.length, bytes, false))) {
+      assertThat(replica.order(command)).isInstanceOf(SqlReply.Failed.class);
+    }
+    assertThat(replica.order(new SqlCommand.Part(1, 0, bytes.length, bytes, true)))
         .isInstanceOf(SqlReply.Committed.class);
-
-    // The same name and the same steps, but on another snapshot.
-    order(now("DELETE FROM t"));
-    begin(5);
-    assertThat(isRefused(new SqlCommand.Commit(5, claims, Map.of(0, own, 2, others), written)))
-        .isTrue();
   }
 
-  /** Otherwise the client would ask for vouchers until its timeout. */
   @Test
-  void abstainsForATransactionThatASchemaChangeHasEnded() throws Exception {
+  void aDefinitionThatFailsUndoesThoseBeforeIt() throws Exception {
+    List<String> before = replica.definitions();
 
-    begin(5);
-    order(now("CREATE TABLE u (id INT PRIMARY KEY)"));
+    assertThat(replica.define("CREATE SEQUENCE s", "DROP TABLE t", "DROP TABLE missing"))
+        .isInstanceOf(SqlReply.Failed.class);
+    assertThat(replica.definitions()).isEqualTo(before);
+    assertThat(replica.service.speculation().database().sequences().states()).isEmpty();
+    assertThat(replica.run("INSERT INTO t VALUES (1)")).isInstanceOf(SqlReply.Result.class);
+  }
 
-    SpeculativeTransaction.Trial trial =
-        service.speculation().trialOrNull(CLIENT, new SessionMessage.Vouch(5, 0, 1));
+  /** The lock is that of a transaction under an earlier committee. */
+  @Test
+  void aLockInTheWayOfADefinitionIsFreed() throws Exception {
+    replica.committee.lead("INSERT INTO t VALUES (1)", BYTES);
 
-    assertThat(trial).isNotNull();
-    assertThat(trial.digest()).isEqualTo(SqlVoucher.abstention());
+    assertThat(replica.define("CREATE SEQUENCE s", "ALTER TABLE t ADD n int"))
+        .isInstanceOf(SqlReply.Committed.class);
+    assertThat(replica.definitions()).hasSize(4);
+  }
+
+  @Test
+  void aCheckpointWaitsForAnOpenDefinitionAndKeepsNoLock() throws Exception {
+    replica.run("INSERT INTO t VALUES (1)");
+    byte[] before = replica.checkpoint();
+    Snapshot snapshot = replica.service.snapshot();
+    SqlCommand commit = LoneCommittee.commitOf(replica.committee.lead("TRUNCATE t", BYTES));
+    FutureTask<byte[]> during =
+        new FutureTask<>(() -> {
+          ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+          try (snapshot) {
+            snapshot.writeTo(bytes);
+          }
+          return bytes.toByteArray();
+        });
+    Thread.ofPlatform().start(during);
+    Thread.sleep(500);
+
+    assertThat(during).isNotDone();
+    assertThat(replica.order(commit)).isInstanceOf(SqlReply.Committed.class);
+    assertThat(during.get()).isEqualTo(before);
+    assertThat(count()).isEqualTo("[[0]]");
   }
 }

@@ -50,8 +50,7 @@ class TypeChangesTest {
   }
 
   private static void insert(String rows) throws Exception {
-    assertThat(replica.order(replica.prepare(1, "insert into t values " + rows)))
-        .isInstanceOf(SqlReply.Committed.class);
+    assertThat(replica.run("insert into t values " + rows)).isInstanceOf(SqlReply.Result.class);
   }
 
   private static void refused(String change) throws Exception {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Snapshot;
+import dev.lockstep.sql.message.CommitteeMessage;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlStep;
@@ -44,7 +45,7 @@ class UnverifiedStateTest {
     engine = Scratch.engine();
     service = TestServices.on(engine, verification);
     verification.sendTo((client, digest) -> digests.add(digest));
-    genuine = stateAfter("CREATE TABLE t (id INT PRIMARY KEY)", "INSERT INTO t VALUES (1)");
+    genuine = stateAfter("CREATE TABLE t (id INT PRIMARY KEY)");
     forged = stateAfter("DROP TABLE t", "CREATE TABLE invented (id INT PRIMARY KEY)");
     install(forged);
   }
@@ -67,7 +68,7 @@ class UnverifiedStateTest {
 
   private byte[] stateAfter(String... statements) throws IOException {
     for (String sql : statements) {
-      order(new SqlCommand.ExecuteNow("", step(sql)));
+      order(LoneCommittee.definitions(service, sql));
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (Snapshot snapshot = service.snapshot()) {
@@ -83,19 +84,21 @@ class UnverifiedStateTest {
 
   private void sendQuery() {
     SessionMessage.Operation query =
-        new SessionMessage.Operation(TRANSACTION, 0, 0, true, step("SELECT id FROM t"));
+        new SessionMessage.Operation(TRANSACTION, 0, 0, step("SELECT id FROM t"));
     service.speculation().operation(CLIENT, query, 100, answers::add);
   }
 
   @Test
-  void aStatementWaitsForVerification() throws Exception {
+  void aCommitteeGetsNoResultBeforeVerification() throws Exception {
     install(genuine);
-    order(new SqlCommand.Begin(TRANSACTION, ""));
-    sendQuery();
-    assertThat(answers.poll(1, TimeUnit.SECONDS)).isNull();
+    assertThat(query().state()).isEqualTo(CommitteeMessage.State.AGAIN);
 
     service.onVerified();
-    assertThat(answers.take().result().failureOrNull()).isNull();
+    assertThat(query().state()).isEqualTo(CommitteeMessage.State.DONE);
+  }
+
+  private CommitteeMessage.Reply query() throws Exception {
+    return new LoneCommittee(service, command -> null).lead("SELECT id FROM t", 0);
   }
 
   /** Later commands may overwrite forged rows, so that the state is verified after all. */
@@ -110,27 +113,16 @@ class UnverifiedStateTest {
 
   @Test
   void aRollbackInAForgedStateIsNeitherReportedNorRemembered() throws Exception {
-    order(new SqlCommand.Begin(TRANSACTION, ""));
+    order(new SqlCommand.BeginRead(TRANSACTION, ""));
+    order(LoneCommittee.definitions(service, "DROP TABLE invented"));
     sendQuery();
-    order(new SqlCommand.Rollback(TRANSACTION));
     assertThat(answers).isEmpty();
 
     install(genuine);
     service.onVerified();
-    order(new SqlCommand.Begin(TRANSACTION, ""));
+    order(new SqlCommand.BeginRead(TRANSACTION, ""));
     sendQuery();
     assertThat(answers.take().result().failureOrNull()).isNull();
-  }
-
-  @Test
-  void noTransactionIsVouchedFor() throws Exception {
-    SessionMessage.Vouch vouch = new SessionMessage.Vouch(TRANSACTION, 0, 0);
-    install(genuine);
-    order(new SqlCommand.Begin(TRANSACTION, ""));
-    assertThat(service.speculation().trialOrNull(CLIENT, vouch)).isNull();
-
-    service.onVerified();
-    assertThat(service.speculation().trialOrNull(CLIENT, vouch)).isNotNull();
   }
 
   @Test

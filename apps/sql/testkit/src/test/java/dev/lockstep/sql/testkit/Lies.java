@@ -38,7 +38,7 @@ final class Lies {
 
   private static StepResult showing(StepResult original, StepResult shown) {
     return original instanceof StepResult.Wrote wrote
-        ? new StepResult.Wrote(shown, wrote.digest(), wrote.carry(), wrote.rows())
+        ? new StepResult.Wrote(shown, wrote.rows())
         : shown;
   }
 

@@ -1,7 +1,6 @@
 package dev.lockstep.sql.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
@@ -49,32 +48,46 @@ class LyingMigrationTest {
     return run(session, sql).rowsOrNull().rows().get(0)[0];
   }
 
-  /** The first replica to answer with a write is the master, and only it lies from then on. */
-  private SqlSession migrating(String table, UnaryOperator<Answer> lie) throws SQLException {
-    SqlSession session = cluster.newClient(SqlClientSettings.defaults()).openSession();
-    run(session, "CREATE TABLE " + table + " (id int PRIMARY KEY)");
-    run(session, "INSERT INTO " + table + " VALUES (1), (2)");
-    AtomicInteger liar = new AtomicInteger(-1);
-    for (int id = 0; id < 4; id++) {
-      int replica = id;
+  /**
+   * Runs a migration whose master lies after the definition. The others need that definition to
+   * outvote it.
+   */
+  private void migrate(String table, UnaryOperator<Answer> lie) throws SQLException {
+    try (SqlSession session = cluster.newClient(SqlClientSettings.defaults()).openSession()) {
+      run(session, "CREATE TABLE " + table + " (id int PRIMARY KEY)");
+      run(session, "INSERT INTO " + table + " VALUES (1), (2)");
+      AtomicInteger master = new AtomicInteger(-1);
+      for (int id = 0; id < 4; id++) {
+        int replica = id;
+        cluster.lie(
+            replica,
+            answer -> {
+              master.compareAndSet(-1, answer.result() instanceof StepResult.Wrote ? replica : -1);
+              return answer;
+            });
+      }
+      session.setAutoCommit(false);
+      String definition = "ALTER TABLE " + table + " ADD n int";
+      String copy = "INSERT INTO " + table + " SELECT id + 10, 1 FROM " + table;
+      run(session, definition);
       cluster.lie(
-          replica,
+          master.get(),
           answer -> {
-            if (answer.result() instanceof StepResult.Wrote) {
-              liar.compareAndSet(-1, replica);
-            }
-            Answer told = liar.get() == replica ? lie.apply(answer) : answer;
-            if (told != answer) {
-              liesTold.incrementAndGet();
-            }
-            return told;
+            liesTold.incrementAndGet();
+            return lie.apply(answer);
           });
-    }
+      try {
+        // At JDBC's default level, the transaction is begun anew without the liar.
+        assertThat(run(session, copy).updateCount()).isEqualTo(2);
+        session.commit();
+      } finally {
+        cluster.lie(master.get(), answer -> answer);
+      }
 
-    session.setAutoCommit(false);
-    run(session, "ALTER TABLE " + table + " ADD n int");
-    assertThat(liar).as("the liar, before the statement under test").hasValue(-1);
-    return session;
+      assertThat(liesTold).hasPositiveValue();
+      assertThat(value(session, "SELECT count(*) + sum(n) FROM " + table)).isEqualTo(6L);
+      assertThat(LocalSqlCluster.compareAll(cluster.client()).isEqual()).isTrue();
+    }
   }
 
   @Test
@@ -87,36 +100,11 @@ class LyingMigrationTest {
                 answer.index(),
                 answer.version(),
                 new StepResult.Failed("23505", "it is there already"));
-    try (SqlSession session = migrating("skipped", violation)) {
-      session.setSavepoint("s");
-      try {
-        run(session, "INSERT INTO skipped SELECT id + 10 FROM skipped");
-      } catch (SQLException e) {
-        session.rollbackTo("s");
-      }
-      assertThat(liesTold).as("false errors").hasPositiveValue();
-      session.commit();
-
-      assertThat(value(session, "SELECT count(*) FROM skipped")).isEqualTo(4L);
-    }
+    migrate("skipped", violation);
   }
 
   @Test
-  void aFalseResultIsNotShownAndAFailureLeavesNothing() throws SQLException {
-    try (SqlSession session = migrating("failed", Lies.wrongCounts())) {
-      assertThat(run(session, "INSERT INTO failed SELECT id + 10 FROM failed").updateCount())
-          .isEqualTo(2);
-      assertThat(liesTold).as("false counts").hasPositiveValue();
-      assertThatExceptionOfType(SQLException.class)
-          .isThrownBy(() -> run(session, "ALTER TABLE failed ALTER n SET NOT NULL"))
-          .matches(e -> e.getSQLState().equals("23502"));
-      session.rollback();
-
-      session.setAutoCommit(true);
-      assertThat(run(session, "SELECT * FROM failed").rowsOrNull())
-          .satisfies(rows -> assertThat(rows.columns()).hasSize(1))
-          .satisfies(rows -> assertThat(rows.rows()).hasSize(2));
-      assertThat(LocalSqlCluster.compareAll(cluster.client()).isEqual()).isTrue();
-    }
+  void aFalseResultIsNotShown() throws SQLException {
+    migrate("counted", Lies.wrongCounts());
   }
 }

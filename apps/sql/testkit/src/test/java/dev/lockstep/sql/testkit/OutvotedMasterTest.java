@@ -8,6 +8,7 @@ import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.message.SessionMessage.Answer;
 import dev.lockstep.sql.message.StepResult;
 import java.sql.SQLException;
+import java.util.Arrays;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,13 +60,12 @@ class OutvotedMasterTest {
     if (!(answer.result() instanceof StepResult.Wrote wrote)) {
       return answer;
     }
-    byte[] digest = wrote.digest().clone();
-    digest[0]++;
+    byte[] rows = Arrays.copyOf(wrote.rows(), wrote.rows().length + 1);
     return new Answer(
         answer.transaction(),
         answer.attempt(),
         answer.index(),
         answer.version(),
-        new StepResult.Wrote(wrote.result(), digest, StepResult.Wrote.Carry.NEVER, new byte[0]));
+        new StepResult.Wrote(wrote.result(), rows));
   }
 }

@@ -3,7 +3,6 @@ package dev.lockstep.sql.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.lockstep.sql.client.OrderedWrites;
 import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
 import java.util.List;
@@ -66,34 +65,6 @@ class PostgresRulesTest extends RulesContract {
     assertThat(rows("select last_value from loaded_id_seq")).isEqualTo("9");
     assertThat(rows("select generate_series(1, 2), nextval('loaded_id_seq')"))
         .isEqualTo("1 10; 2 11");
-  }
-
-  @Test
-  void aRecordedChildIsNotCommittedAfterItsParentWasDeleted() throws SQLException {
-    run(
-        "create table p1 (id int primary key)",
-        "create table c1 (p int references p1)",
-        "insert into p1 values (1)");
-    session.setAutoCommit(false);
-    run("insert into c1 select id from p1");
-    OrderedWrites.execute(other, "delete from p1 where id = 1");
-
-    fails("40001", session::commit);
-    assertThat(rows("select * from c1")).isEmpty();
-  }
-
-  @Test
-  void aRecordedDeleteIsNotCommittedAfterAChildWasAdded() throws SQLException {
-    run(
-        "create table p2 (id int primary key)",
-        "create table c2 (p int references p2)",
-        "insert into p2 values (1)");
-    session.setAutoCommit(false);
-    run("delete from p2 where id in (select id from p2)");
-    OrderedWrites.execute(other, "insert into c2 values (1)");
-
-    assertThatThrownBy(session::commit).isInstanceOf(SQLException.class);
-    assertThat(rows("select * from p2")).isEqualTo("1");
   }
 
   @Test

@@ -2,7 +2,6 @@ package dev.lockstep.sql.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.sql.client.OrderedWrites;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
@@ -27,7 +26,10 @@ abstract class RemediesContract extends SharedDatabase {
   void writingTheSameRowPreventsWriteSkewAndARetrySucceeds() throws SQLException {
     session.setAutoCommit(false);
     assertThat(rows("select count(*) from item")).isEqualTo("3");
-    theOtherDeletesAndWritesTheSameRow();
+    other.executeBatch(
+        List.of(
+            SqlStatement.of("delete from item where id = 2"),
+            SqlStatement.of("update item set name = name where id = 1")));
     fails(
         "40001",
         () -> {
@@ -38,22 +40,6 @@ abstract class RemediesContract extends SharedDatabase {
     assertThat(rows("select count(*) from item")).isEqualTo("2");
     run("update item set name = name where id = 1");
     session.commit();
-  }
-
-  /** A master that lags sees the statements of the test above in this order. */
-  @Test
-  void aConflictThatTheMasterHasNotSeenFailsTheCommit() throws SQLException {
-    session.setAutoCommit(false);
-    assertThat(rows("select count(*) from item")).isEqualTo("3");
-    run("delete from item where id = 3", "update item set name = name where id = 1");
-    theOtherDeletesAndWritesTheSameRow();
-    fails("40001", session::commit);
-    assertThat(rows("select id from item order by id")).isEqualTo("1; 3");
-  }
-
-  private void theOtherDeletesAndWritesTheSameRow() throws SQLException {
-    OrderedWrites.execute(
-        other, "delete from item where id = 2", "update item set name = name where id = 1");
   }
 
   @Test

@@ -3,7 +3,6 @@ package dev.lockstep.sql.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.lockstep.sql.client.OrderedWrites;
 import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
@@ -115,28 +114,6 @@ abstract class RulesContract extends SharedDatabase {
 
     assertThat(rows("select * from child")).isEqualTo("2 12");
     fails("23", () -> run("insert into child values (3, 1)"));
-  }
-
-  @Test
-  void aRecordedChangeConflictsWithAWriterOfTheSameRow() throws SQLException {
-    run("create table hot (id int primary key, v int)", "insert into hot values (1, 0)");
-    session.setAutoCommit(false);
-    assertThat(rows("select v from hot")).isEqualTo("0");
-    run("update hot set v = v where id in (select id from hot)");
-    OrderedWrites.execute(other, "update hot set v = 5 where id = 1");
-
-    fails("40001", session::commit);
-  }
-
-  @Test
-  void aChangeIsRepeatedUnnoticedIfOnlyItsRowsDiffer() throws SQLException {
-    run("create table total (id int primary key, v int)", "insert into total values (1, 0)");
-    session.setAutoCommit(false);
-    run("update total set v = v + 1 where id in (select id from total)");
-    OrderedWrites.execute(other, "update total set v = v + 5 where id = 1");
-    session.setAutoCommit(true);
-
-    assertThat(rows("select v from total")).isEqualTo("6");
   }
 
   @Test

@@ -3,7 +3,6 @@ package dev.lockstep.sql.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.lockstep.sql.client.OrderedWrites;
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.message.SqlParameter;
@@ -136,16 +135,6 @@ class SessionTest {
   }
 
   @Test
-  void whatIsOrderedAtOnceDoesNotWaitForLocks() throws SQLException {
-    one.setAutoCommit(false);
-    assertThat(value(one, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
-    run(one, "UPDATE t SET v = 11 WHERE id = 1");
-    OrderedWrites.execute(two, "UPDATE t SET v = 12 WHERE id = 1");
-    assertState("40001", one::commit);
-    assertThat(value(two, "SELECT v FROM t WHERE id = 1")).isEqualTo(12);
-  }
-
-  @Test
   void aConflictThatATransactionCannotNoticeIsNoneForIt() throws SQLException {
     one.setAutoCommit(false);
     two.setAutoCommit(false);
@@ -154,8 +143,8 @@ class SessionTest {
     two.commit();
     assertThat(run(one, "UPDATE t SET v = v + 2 WHERE id = 1").updateCount()).isEqualTo(1);
     two.setAutoCommit(true);
-    OrderedWrites.execute(two, "UPDATE t SET v = v + 8 WHERE id = 1");
     one.commit();
+    run(two, "UPDATE t SET v = v + 8 WHERE id = 1");
     assertThat(value(two, "SELECT v FROM t WHERE id = 1")).isEqualTo(21);
   }
 
@@ -239,7 +228,7 @@ class SessionTest {
     one.commit();
     assertThat(value(two, "SELECT COUNT(DISTINCT id) FROM n")).isEqualTo(4L);
     assertThat(LocalSqlCluster.compareAll(client).isEqual()).isTrue();
-    two.rollback();
+    two.setAutoCommit(true);
     run(two, "DROP TABLE n");
   }
 
@@ -324,14 +313,14 @@ class SessionTest {
   }
 
   @Test
-  void definitionsCommitWhatCameBeforeThem() throws SQLException {
+  void definitionsArePartOfTheirTransaction() throws SQLException {
     one.setAutoCommit(false);
     run(one, "UPDATE t SET v = 11 WHERE id = 1");
     run(one, "CREATE TABLE d (a INT)");
-    assertThat(one.isInTransaction()).isFalse();
-    assertThat(value(two, "SELECT v FROM t WHERE id = 1")).isEqualTo(11);
+    assertThat(value(two, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
     assertState("42P07", () -> run(one, "CREATE TABLE d (a INT)"));
-    run(one, "DROP TABLE d");
+    one.rollback();
+    assertState("42P01", () -> run(two, "DROP TABLE d"));
   }
 
   @Test
@@ -348,15 +337,15 @@ class SessionTest {
   }
 
   @Test
-  void aTransactionThatWouldNoticeADefinitionIsRolledBack() throws SQLException {
+  void aTransactionKeepsItsSnapshotBesideADefinition() throws SQLException {
     one.setAutoCommit(false);
     assertThat(value(one, "SELECT SUM(v) FROM t")).isEqualTo(30L);
     run(two, "INSERT INTO t VALUES (3, 30)");
     run(two, "CREATE TABLE d (a INT)");
-    assertState("40001", () -> run(one, "UPDATE t SET v = 0 WHERE id = 1"));
-    one.rollback();
+    run(one, "UPDATE t SET v = 0 WHERE id = 1");
+    assertThat(value(one, "SELECT SUM(v) FROM t")).isEqualTo(20L);
     one.setAutoCommit(true);
-    assertThat(value(two, "SELECT SUM(v) FROM t")).isEqualTo(60L);
+    assertThat(value(two, "SELECT SUM(v) FROM t")).isEqualTo(50L);
     run(two, "DROP TABLE d");
   }
 

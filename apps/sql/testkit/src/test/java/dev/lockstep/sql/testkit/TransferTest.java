@@ -111,7 +111,7 @@ class TransferTest {
 
   @Test
   void checkpointsBeginAnewUnderLoadAndNothingIsLost() throws Exception {
-    start(new SqlSettings(300_000_000L, 200, 150, 4_000, 100_000));
+    start(new SqlSettings(200, 150, 4_000));
     AtomicBoolean over = new AtomicBoolean();
     AtomicReference<Exception> failure = new AtomicReference<>();
     List<Thread> threads = new ArrayList<>();

@@ -48,7 +48,7 @@ final class Catalog {
   }
 
   private SqlSession ready() throws SQLException {
-    if (transactions.isExclusive()) {
+    if (transactions.hasChangedSchema()) {
       return transactions.ready();
     }
     session.setSchema(settings.scope());

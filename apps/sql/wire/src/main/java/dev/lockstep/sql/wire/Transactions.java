@@ -1,7 +1,6 @@
 package dev.lockstep.sql.wire;
 
 import dev.lockstep.sql.client.SqlSession;
-import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
 import java.io.IOException;
@@ -325,8 +324,8 @@ final class Transactions implements AutoCloseable {
     return session;
   }
 
-  boolean isExclusive() {
-    return session.isExclusive();
+  boolean hasChangedSchema() {
+    return session.hasChangedSchema();
   }
 
   SqlResult execute(SqlStatement statement) throws SQLException {
@@ -345,12 +344,12 @@ final class Transactions implements AutoCloseable {
   }
 
   /**
-   * {@code LOCK TABLE} takes the whole database in a transaction with one snapshot, which must not
-   * be older than the lock.
+   * A transaction that only reads has no committee to hold a lock. For {@code pg_dump}, a query of
+   * each table stands for one.
    */
   Result lock(Sql sql) throws SQLException {
     requireBlock("LOCK TABLE");
-    if (settings.isolation() == Isolation.READ_COMMITTED && !isReadOnly() && !isExclusive()) {
+    if (!isReadOnly() || !sql.contains("IN ACCESS SHARE")) {
       execute(SqlStatement.of(sql.text()));
       return Result.of("LOCK TABLE");
     }
@@ -365,9 +364,7 @@ final class Transactions implements AutoCloseable {
       }
       execute(SqlStatement.of("SELECT 1 FROM " + sql.part(from, to).text() + " WHERE false"));
     }
-    if (!sql.has(end, "IN ACCESS SHARE")) {
-      ready().lockDatabase();
-    }
+
     return Result.of("LOCK TABLE");
   }
 

@@ -13,10 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param plain the statement that draws from the engine's sequences
  * @param numbered the same with parameters for what it draws; null if that is not possible
  * @param listed whether it writes only rows that its text lists or names by their key
- * @param checksumSql {@code numbered} changed to return a hash of each written row if it is {@code
- *     listed}, else their count and the sum of the hashes; null if the engine needs or allows none
  * @param labels of the result, where a rewrite has changed them
- * @param checksums for a change that returns rows or keys; null unless it is {@code listed}
  * @param shape null unless the engine must prove it deterministic
  */
 @NullMarked
@@ -26,15 +23,13 @@ public record Analysis(
     Mode mode,
     Set<Trait> traits,
     boolean listed,
-    @Nullable String checksumSql,
     @Nullable List<String> labels,
     Locking locking,
-    @Nullable Checksums checksums,
     @Nullable Shape shape) {
 
   /** How far replicas can rely on getting the same result, from the most to the least. */
   public enum Mode {
-    /** Its form leaves the engine no choice, so each replica executes it for itself. */
+    /** Its form leaves the engine no choice, so each replica can execute it for itself. */
     DIRECT,
     /** Its rows are agreed on and logged; if they are too many, it is executed and compared. */
     REPEATABLE,
@@ -59,17 +54,7 @@ public record Analysis(
   Analysis unproved() {
     Set<Trait> more = EnumSet.of(Trait.UNPROVED);
     more.addAll(traits);
-    return new Analysis(
-        plain,
-        numbered,
-        Mode.RECORDED,
-        more,
-        listed,
-        checksumSql,
-        labels,
-        locking,
-        checksums,
-        shape);
+    return new Analysis(plain, numbered, Mode.RECORDED, more, listed, labels, locking, shape);
   }
 
   /** Whether it locks rows with {@code FOR UPDATE} or the like. */

@@ -203,7 +203,7 @@ public final class Analyzer {
     if (kind == StatementPolicy.Kind.DEFINE || setsConstraints) {
       Plan plan = new Plan(kind, given.sql(), List.of(), Plan.Order.NONE, List.of(), true, false);
       return new Analysis(
-          plan, plan, Analysis.Mode.DIRECT, Set.of(), false, null, null, Locking.NONE, null, null);
+          plan, plan, Analysis.Mode.DIRECT, Set.of(), false, null, Locking.NONE, null);
     }
     Scan scan = new Scan(given, names, inSchema);
     SingleWrite write = SingleWrite.of(given, inSchema, schema, source);
@@ -336,20 +336,13 @@ public final class Analyzer {
     } else if (involved) {
       mode = Analysis.Mode.REPEATABLE;
     }
-    Checksums checksums =
-        numbered != null && write != null && !write.hasQuery()
-            ? new Checksums(numbered.sql(), write, locking)
-            : null;
-    String checksum =
-        checksums == null || write == null || write.returnsRows()
-            ? null
-            : listed ? checksums.ofEachRow() : checksums.ofAllRows();
 
     List<SqlColumn> columns =
         write == null && draws && numbered != null
             ? source.columnsOrNull(inSchema, beforeOrdering)
             : null;
-    // Replicas vouch for such a read in any case, and do not execute it again.
+    // Nobody executes such a read again.
+
     boolean compared =
         plain.kind() == StatementPolicy.Kind.READ
             && (mode != Analysis.Mode.DIRECT || !plain.limited());
@@ -359,10 +352,8 @@ public final class Analyzer {
         mode,
         Collections.unmodifiableSet(traits),
         listed,
-        checksum,
         columns == null ? null : columns.stream().map(SqlColumn::label).toList(),
         locking,
-        listed ? checksums : null,
         !compared ? Shape.of(tokens) : null);
   }
 

@@ -65,9 +65,7 @@ record EngineStatements(DefinitionRules definitions, StoredCode code, LockFinder
         Set.copyOf(traits),
         false,
         null,
-        null,
-        new Locking(whole, Set.of(), List.of(), List.of(), null, !whole.isEmpty()),
-        null,
+        new Locking(whole, List.of(), null, !whole.isEmpty()),
         null);
   }
 }

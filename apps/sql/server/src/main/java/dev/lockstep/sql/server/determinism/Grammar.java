@@ -56,18 +56,6 @@ public final class Grammar {
     return Kind.READ;
   }
 
-  /** Whether a text begins as a definition does. One that has no tokens is never executed. */
-  public static boolean isDefinition(String sql) {
-    try {
-      List<Token> tokens = sql.length() > SQL_CHARACTERS_MAX ? List.of() : Lexer.lenient(sql);
-      StatementPolicy policy =
-          tokens.isEmpty() ? null : StatementPolicy.ofOrNull(tokens.get(0).upper());
-      return policy != null && policy.kind() == Kind.DEFINE;
-    } catch (RefusedSql malformed) {
-      return false;
-    }
-  }
-
   /** Whether FOR UPDATE, or the like, begins here. */
   static boolean locks(List<Token> tokens, int at) {
     return tokens.get(at).is("FOR")

@@ -1,7 +1,6 @@
 package dev.lockstep.sql.server.determinism;
 
 import dev.lockstep.sql.server.engine.DatabaseSchema;
-import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.LockTargets;
 import dev.lockstep.sql.server.engine.RowLock;
 import dev.lockstep.sql.server.engine.TableInfo;
@@ -130,10 +129,11 @@ final class LockFinder {
       return ofQuery(tokens, clauses.get(0), items, whole);
     }
     whole.addAll(wholeTables(tokens));
-    if (write != null) {
-      return ofWrite(write, whole);
+    boolean recorded = !whole.isEmpty();
+    if (write != null && write.mayLockWithoutWriting()) {
+      whole.add(targets.whole(write.table.qualified(), RowLock.Mode.WRITE));
     }
-    return new Locking(whole, Set.of(), List.of(), List.of(), null, !whole.isEmpty());
+    return new Locking(whole, List.of(), null, recorded);
   }
 
   /** The tables of a plain SELECT; none if it has another form or reads anything else. */
@@ -195,46 +195,6 @@ final class LockFinder {
     String hidden = columns.stream().map(each -> ", " + each + " ").collect(Collectors.joining());
     String query =
         tokens.with(List.of(tokens.append(tokens.find(0, tokens.size(), 0, "FROM") - 1, hidden)));
-    return new Locking(whole, Set.of(), keyed, columns, query, recorded);
-  }
-
-  private Locking ofWrite(SingleWrite write, Set<RowLock> whole) {
-    boolean recorded = !whole.isEmpty();
-    String table = write.table.qualified();
-    Set<RowLock> unkeyed = new HashSet<>();
-    List<RowLock> keyed = new ArrayList<>();
-    List<String> columns = new ArrayList<>();
-    RowLock written = targets.whole(table, RowLock.Mode.WRITE);
-    if (write.mayLockWithoutWriting()) {
-      whole.add(written);
-    } else if (write.changesExistingRows()) {
-      List<String> key = targets.key(table);
-      if (key.isEmpty() || write.assigns(key)) {
-        unkeyed.add(written);
-      } else {
-        keyed.add(written);
-        columns.add(LockTargets.text("", key));
-      }
-    }
-    if (write.isDelete() || write.assignsUniqueColumn()) {
-      targets
-          .cascades(table)
-          .forEach(child -> unkeyed.add(targets.whole(child, RowLock.Mode.WRITE)));
-    }
-    for (DatabaseSchema.Reference reference : targets.references(write.table)) {
-      if (write.isInsert() || write.assigns(reference.columns())) {
-        String parent = Objects.requireNonNull(reference.parent());
-        RowLock lock = targets.whole(parent, RowLock.Mode.REFERENCE);
-        if (targets.key(parent).isEmpty()) {
-          unkeyed.add(lock);
-        } else {
-          keyed.add(lock);
-          columns.add(
-              targets.parentKey(
-                  reference, reference.columns().stream().map(Dialect::quoted).toList()));
-        }
-      }
-    }
-    return new Locking(whole, unkeyed, keyed, columns, null, recorded);
+    return new Locking(whole, keyed, query, recorded);
   }
 }

@@ -57,14 +57,6 @@ final class SingleWrite {
     return tokens.is(0, "INSERT");
   }
 
-  boolean isDelete() {
-    return tokens.is(0, "DELETE");
-  }
-
-  boolean changesExistingRows() {
-    return !isInsert() || has("UPDATE");
-  }
-
   /** Whether it is an {@code ON CONFLICT DO UPDATE} with a condition. */
   boolean mayLockWithoutWriting() {
     return isInsert() && tokens.find(find("UPDATE"), tokens.size(), 0, "WHERE") < tokens.size();

@@ -16,7 +16,7 @@ public record StatementPolicy(Kind kind, String advice) {
     READ,
     /** May change rows, or locks them. */
     CHANGE,
-    /** Changes tables and the like: alone, in the order. */
+    /** Changes tables and the like. */
     DEFINE
   }
 

@@ -53,7 +53,9 @@ public interface Engine extends AutoCloseable {
     /** Ahead of the order: as long as it may take others to end, some seconds. */
     LONG,
     /** In the order: hardly at all, since everything waits for it. */
-    SHORT
+    SHORT,
+    /** A copy of all rows: until a definition that is under way has ended. */
+    UNLIMITED
   }
 
   /**

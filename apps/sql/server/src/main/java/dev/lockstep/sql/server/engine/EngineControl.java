@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the SQL rules need of an engine: its catalogue, its sequences, and a clock and random
- * numbers that the group sets. Methods that change the database are called while no transaction is
- * open.
+ * numbers that the group sets.
  */
 @NullMarked
 public interface EngineControl {
@@ -78,8 +77,12 @@ public interface EngineControl {
   /** A text of the catalogue as it would read without Lockstep's functions. */
   String withoutOwnFunctions(String text);
 
-  /** Begins the transaction of a lease. No other one is open. */
-  OuterTransaction beginOuter() throws SQLException;
+  /**
+   * Begins one. No statement of another transaction runs until it ends.
+   *
+   * @param lockMillis how long it waits for a lock; 0 for no limit
+   */
+  OuterTransaction beginOuter(int lockMillis) throws SQLException;
 
   /**
    * The objects of the schema, by names that are the same on all replicas. The text of each changes

@@ -25,27 +25,9 @@ public interface EngineTransaction {
    */
   void forEachRow(TableInfo table, RowConsumer consumer) throws SQLException;
 
-  /** Executes a change whose result is the replica's own, so that its values are never text. */
-  default SqlResult executeForChecksum(String sql, List<SqlParameter> parameters)
-      throws SQLException {
-    return execute(sql, parameters, 0, SqlStatement.Keys.NONE);
-  }
-
   /** Takes rows. */
   interface RowConsumer {
     void accept(Object[] row) throws SQLException;
-  }
-
-  /**
-   * Like {@link #executeTogetherOrNull} for a change that returns texts and one BIGINT for each
-   * row.
-   *
-   * @param returned gets each row, with all its values as texts; perhaps more than once
-   * @return the counts, followed by the sum of the BIGINTs
-   */
-  default long[] sumTogetherOrNull(
-      String sql, List<List<SqlParameter>> values, RowConsumer returned) throws SQLException {
-    return null;
   }
 
   /** Its sequences, settings and written rows. */
@@ -63,27 +45,12 @@ public interface EngineTransaction {
 
   void release(String name) throws SQLException;
 
-  /** Waits for locks no longer than with {@link Engine.Patience#SHORT} from now on. */
-  void hurry() throws SQLException;
-
   /**
    * Undoes everything and frees all locks, but keeps the snapshot.
    *
    * @throws SQLException if the engine has ended the transaction before
    */
   void rewind() throws SQLException;
-
-  /**
-   * A transaction with the same snapshot in which nothing was done, and with short patience; ends
-   * this one. Can always be had, but only once.
-   */
-  EngineTransaction undisturbed() throws SQLException;
-
-  /**
-   * Checks now what the commit would: that may wait and fail as a statement does, and the snapshot
-   * stays.
-   */
-  default void checkDeferred() throws SQLException {}
 
   /**
    * Commits, and frees what belongs to it.

@@ -15,11 +15,11 @@ import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.postgresql.PGConnection;
 import org.postgresql.util.PSQLWarning;
 import org.postgresql.util.ServerErrorMessage;
 import org.slf4j.Logger;
@@ -37,7 +37,7 @@ final class JdbcConnection {
 
   private record Prepared(PreparedStatement statement, List<SqlColumn> columnsOrNull) {}
 
-  private final JdbcEngine engine;
+  private JdbcEngine engine;
   private final Connection jdbc;
   private final BoundedInput input;
   private final Map<Key, Prepared> prepared = new LinkedHashMap<>(16, 0.75f, true);
@@ -45,6 +45,14 @@ final class JdbcConnection {
   private String plannedFor = "";
   private volatile Statement running;
   private Consumer<ServerErrorMessage> listenerOrNull;
+
+  /**
+   * Whether the schema has changed while it was in use. The driver still knows the earlier names.
+   */
+  private boolean isStale;
+
+  /** Guarded by this. */
+  private boolean isDescribing;
 
   /** The savepoint that stands for its transaction within an {@link OuterTransaction}. */
   private final String savepointOrNull;
@@ -60,12 +68,30 @@ final class JdbcConnection {
     input = BoundedInput.of(jdbc);
   }
 
+  JdbcEngine engine() {
+    return engine;
+  }
+
   Connection jdbc() {
     return jdbc;
   }
 
-  JdbcEngine engine() {
-    return engine;
+  /**
+   * Its transaction goes on in another schema than the one for which its statements were prepared.
+   */
+  void follow(JdbcEngine view) throws SQLException {
+    engine = view;
+    isStale = true;
+    closeStatements();
+    runUncancelled("DEALLOCATE ALL; DISCARD PLANS");
+  }
+
+  void markStale() {
+    isStale = true;
+  }
+
+  boolean isStale() {
+    return isStale;
   }
 
   /** Names without a schema are sought there from now on. Within a transaction or before one. */
@@ -225,34 +251,13 @@ final class JdbcConnection {
     }
   }
 
-  /** The same for a change whose last returned column is a BIGINT; their sum follows the counts. */
-  long[] executeBatchAndSum(
-      String sql, List<List<SqlParameter>> values, EngineTransaction.RowConsumer consumer)
-      throws SQLException {
-    PreparedStatement statement = prepare(sql, SqlStatement.Keys.GENERATED).statement;
-    long[] result = Arrays.copyOf(executeBatch(statement, values), values.size() + 1);
-    try (ResultSet returned = statement.getGeneratedKeys()) {
-      while (returned.next()) {
-        Object[] row = new Object[returned.getMetaData().getColumnCount()];
-        for (int i = 0; i < row.length; i++) {
-          row[i] = returned.getString(i + 1);
-        }
-        result[values.size()] += returned.getLong(row.length);
-        consumer.accept(row);
-      }
-    }
-    return result;
-  }
-
   private SqlRows read(ResultSet results, List<SqlColumn> columns, boolean asText)
       throws SQLException {
     if (columns.isEmpty()) {
       throw new SQLException("the result has no columns; select at least one value", "0A000");
     }
     return JdbcRows.read(
-        results,
-        asText || isNested() ? engine.withCurrentTypes(results, columns) : columns,
-        asText);
+        results, asText || isStale ? engine.withCurrentTypes(results, columns) : columns, asText);
   }
 
   /** Takes a column of the current row. */
@@ -300,6 +305,7 @@ final class JdbcConnection {
   }
 
   SqlDescription describe(String sql) throws SQLException {
+    setDescribing(true);
     try (PreparedStatement statement = jdbc.prepareStatement(sql)) {
       List<SqlDescription.Parameter> parameters = new ArrayList<>();
       ParameterMetaData takes = statement.getParameterMetaData();
@@ -316,11 +322,22 @@ final class JdbcConnection {
       return new SqlDescription(
           statement.getMetaData() == null ? null : JdbcRows.columns(statement.getMetaData()),
           parameters);
+    } finally {
+      setDescribing(false);
     }
+  }
+
+  private synchronized void setDescribing(boolean describing) {
+    isDescribing = describing;
   }
 
   /** Ends the statement that runs, if one does. Any thread. */
   void cancel() {
+    synchronized (this) {
+      if (isDescribing) {
+        cancelAnything();
+      }
+    }
     Statement now = running;
     if (now != null) {
       try {
@@ -328,6 +345,15 @@ final class JdbcConnection {
       } catch (SQLException e) {
         LOG.debug("a statement that ended by itself could not be cancelled", e);
       }
+    }
+  }
+
+  /** Ends whatever the server does for it. The caller makes sure that this is meant to be ended. */
+  void cancelAnything() {
+    try {
+      jdbc.unwrap(PGConnection.class).cancelQuery();
+    } catch (SQLException e) {
+      LOG.debug("a connection cannot be cancelled", e);
     }
   }
 

@@ -76,6 +76,7 @@ abstract class JdbcEngine implements Engine {
       if (!outdated.remove(connection)
           && reusable
           && !connection.isNested()
+          && !connection.isStale()
           && !closed
           && idle.size() < IDLE_MAX) {
         idle.push(connection);

@@ -47,6 +47,18 @@ abstract class JdbcTransaction implements EngineTransaction {
     return connection.describe(sql);
   }
 
+  /** See {@link JdbcConnection#follow}. */
+  final void follow(JdbcEngine view) throws SQLException {
+    control = view.controlOf(connection);
+    connection.follow(view);
+  }
+
+  /** Others have used its connection. */
+  final void forgetSchema() {
+    schemaChanged = true;
+    connection.forgetSchema();
+  }
+
   /** Begins in a schema. */
   final void startIn(String first) throws SQLException {
     firstSchema = first;

@@ -4,7 +4,6 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -77,24 +76,6 @@ public final class LockTargets {
         .filter(each -> columns.containsAll(each.columns()))
         .sorted(Comparator.comparing(Object::toString))
         .toList();
-  }
-
-  /** The tables that foreign keys may change when rows of a table are deleted or get other keys. */
-  public Set<String> cascades(String table) {
-    Set<String> reached = new HashSet<>();
-    for (Deque<String> open = new ArrayDeque<>(List.of(table)); !open.isEmpty(); ) {
-      String next = open.pop();
-      for (DatabaseSchema.Reference each : schema.references()) {
-        String parent = each.parent();
-        if (each.cascades()
-            && parent != null
-            && overlap(next, parent)
-            && reached.add(each.child())) {
-          open.add(each.child());
-        }
-      }
-    }
-    return reached;
   }
 
   private boolean overlap(String one, String other) {

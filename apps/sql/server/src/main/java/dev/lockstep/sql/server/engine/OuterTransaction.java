@@ -4,24 +4,14 @@ import java.sql.SQLException;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A transaction that encloses everything else which its engine does until it ends. Transactions and
- * definitions then commit into it, and only one of them may be under way at a time. Service thread
- * only.
+ * A transaction within which all that its engine does takes place, until it ends. An inner one is a
+ * savepoint. One thread at a time.
  */
 @NullMarked
 public interface OuterTransaction {
-  /** Sets the next savepoint. They count from 1. */
-  void savepoint() throws SQLException;
-
-  /** Forgets a savepoint and those after it. */
-  void release(int savepoint) throws SQLException;
-
-  /** Returns to a savepoint, which stays. */
-  void rollbackTo(int savepoint) throws SQLException;
-
-  /** Checks the deferred constraints and commits; ends it in any case. */
+  /** Checks the deferred constraints, and commits. It is over also if that fails. */
   void commit() throws SQLException;
 
-  /** Ends it without effect. */
+  /** Undoes it, unless it is over. */
   void rollback();
 }

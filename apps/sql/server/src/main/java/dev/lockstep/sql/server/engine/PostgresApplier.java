@@ -50,14 +50,6 @@ public final class PostgresApplier {
   }
 
   /**
-   * Whether the rows meet a constraint whose index lets duplicates in, or whose columns are not
-   * logged.
-   */
-  public boolean needsExclusiveAccess(RowChanges changes) {
-    return new PostgresConstraints(control.layout(), changes).needExclusiveAccess();
-  }
-
-  /**
    * Writes and commits the rows; within the outer transaction, if there is one.
    *
    * @throws SQLException only for reasons of this replica, such as a lock
@@ -76,7 +68,9 @@ public final class PostgresApplier {
         return Outcome.CONFLICT;
       } else if (outer != null) {
         connection.run("SET LOCAL session_replication_role = origin");
-        outer.defer(constraints);
+        if (check != Check.NOTHING) {
+          outer.defer(constraints);
+        }
       } else if (check != Check.NOTHING && !constraints.deferredHold(connection)) {
         return Outcome.VIOLATED;
       }

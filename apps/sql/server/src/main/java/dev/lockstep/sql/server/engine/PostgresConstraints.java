@@ -54,19 +54,6 @@ final class PostgresConstraints {
         .toList();
   }
 
-  /** Whether recorded rows lack a column of the constraint, because it is generated. */
-  private boolean isOpaque(DatabaseSchema.Reference reference) {
-    return written(reference.child()).stream()
-            .anyMatch(table -> !RowWriter.isStored(table, reference.columns()))
-        || written(reference.parent()).stream()
-            .anyMatch(table -> !RowWriter.isStored(table, reference.parentColumns()));
-  }
-
-  /** Without the trigger, a deferrable unique index does not wait for uncommitted duplicates. */
-  boolean needExclusiveAccess() {
-    return references.stream().anyMatch(each -> each.parent() == null || isOpaque(each));
-  }
-
   /** The keys without null that added (1) or removed (-1) rows of a table have. */
   private Set<Key> keys(@Nullable String whole, List<String> columns, int sign)
       throws SQLException {
@@ -108,29 +95,6 @@ final class PostgresConstraints {
         }
       }
     }
-  }
-
-  /**
-   * Whether a row committed since the snapshot refers to a removed parent, or takes a unique key.
-   */
-  boolean conflict(JdbcConnection snapshot, JdbcConnection latest) throws SQLException {
-    for (DatabaseSchema.Reference reference : references) {
-      if (isOpaque(reference)) {
-        return true;
-      }
-      for (Key key :
-          reference.parent() == null
-              ? keys(reference.child(), reference.columns(), 1)
-              : removedParentKeys(reference)) {
-        List<String> now = find(latest, reference, reference.child(), reference.columns(), key, "");
-        find(snapshot, reference, reference.child(), reference.columns(), key, "")
-            .forEach(now::remove);
-        if (!now.isEmpty()) {
-          return true;
-        }
-      }
-    }
-    return false;
   }
 
   boolean areDeferrable() {

@@ -22,6 +22,7 @@ final class PostgresControl implements EngineControl {
   private static final String INSTALL =
       """
       CREATE UNLOGGED TABLE @.written (relation oid, sign int, content text);
+      CREATE UNLOGGED TABLE @.schema_lock ();
       CREATE FUNCTION @.now() RETURNS timestamptz STABLE LANGUAGE sql
         AS $$ SELECT pg_catalog.current_setting('lockstep.time')::timestamptz $$;
       CREATE FUNCTION @.transaction_timestamp() RETURNS timestamptz STABLE LANGUAGE sql
@@ -126,10 +127,10 @@ final class PostgresControl implements EngineControl {
   private @Nullable JdbcConnection kept;
 
   /** What a migrated database has although the rules refuse it; it must not block other changes. */
-  private Set<String> inherited = Set.of();
+  private volatile Set<String> inherited = Set.of();
 
-  private final Map<String, FunctionKind> functions = new ConcurrentHashMap<>();
-  private final Set<String> catalog = ConcurrentHashMap.newKeySet();
+  private final Map<String, FunctionKind> functions;
+  private final Set<String> catalog;
   private volatile Layout layout = Layout.EMPTY;
   private volatile Map<Long, Boolean> provedFunctions = Map.of();
   private volatile @Nullable PostgresHazards hazards;
@@ -142,6 +143,23 @@ final class PostgresControl implements EngineControl {
   PostgresControl(PostgresEngine engine) {
     this.engine = engine;
     workspaces = new PostgresWorkspaces(engine, this);
+    functions = new ConcurrentHashMap<>();
+    catalog = ConcurrentHashMap.newKeySet();
+  }
+
+  /** It knows the schema as another one does, until its own {@link #refresh}. */
+  PostgresControl(PostgresEngine engine, PostgresControl origin) {
+    this.engine = engine;
+    workspaces = new PostgresWorkspaces(engine, this);
+    functions = origin.functions;
+    catalog = origin.catalog;
+    inherited = origin.inherited;
+    layout = origin.layout;
+    provedFunctions = origin.provedFunctions;
+    hazards = origin.hazards;
+    storedTypes = origin.storedTypes;
+    loadability = origin.loadability;
+    names = origin.names;
   }
 
   Layout layout() {
@@ -245,8 +263,8 @@ final class PostgresControl implements EngineControl {
   }
 
   @Override
-  public OuterTransaction beginOuter() throws SQLException {
-    return engine.beginOuter();
+  public OuterTransaction beginOuter(int lockMillis) throws SQLException {
+    return engine.beginOuter(lockMillis);
   }
 
   @Nullable PostgresOuterTransaction outer() {
@@ -320,7 +338,7 @@ final class PostgresControl implements EngineControl {
   }
 
   private void execute(Change change, boolean checked) throws SQLException {
-    engine.noteDeferral(change.sql());
+
     transaction(connection -> {
       PostgresOuterTransaction outer = outer();
       if (outer != null) {

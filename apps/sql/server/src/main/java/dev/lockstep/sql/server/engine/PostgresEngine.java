@@ -8,7 +8,6 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
@@ -44,8 +43,8 @@ public final class PostgresEngine extends JdbcEngine {
   private Connection witnessOrNull;
   private final PostgresServer serverOrNull;
   private final Properties properties = new Properties();
-  private final PostgresControl control = new PostgresControl(this);
-  private volatile boolean defers;
+  private final PostgresControl control;
+
   private volatile PostgresOuterTransaction outerOrNull;
 
   /**
@@ -60,6 +59,7 @@ public final class PostgresEngine extends JdbcEngine {
   PostgresEngine(String url, String user, String password, PostgresServer serverOrNull) {
     this.url = url;
     this.serverOrNull = serverOrNull;
+    control = new PostgresControl(this);
     if (user != null) {
       properties.put("user", user);
       properties.put("password", password);
@@ -74,6 +74,14 @@ public final class PostgresEngine extends JdbcEngine {
             + " -c max_parallel_workers_per_gather=0 -c extra_float_digits=1"
             + " -c statement_timeout=0 -c idle_in_transaction_session_timeout=0"
             + " -c jit=off -c synchronous_commit=off -c bytea_output=hex");
+  }
+
+  /** The database as the open transaction of a connection has it. All that it does goes there. */
+  PostgresEngine(PostgresEngine origin, Connection shared, int lockMillis) {
+    url = origin.url;
+    serverOrNull = null;
+    control = new PostgresControl(this, origin.control);
+    outerOrNull = new PostgresOuterTransaction(this, shared, lockMillis);
   }
 
   /** For the reader of an earlier release, which uses the same database before the migration. */
@@ -96,8 +104,8 @@ public final class PostgresEngine extends JdbcEngine {
     return connect(without);
   }
 
-  OuterTransaction beginOuter() throws SQLException {
-    outerOrNull = new PostgresOuterTransaction(this);
+  OuterTransaction beginOuter(int lockMillis) throws SQLException {
+    outerOrNull = new PostgresOuterTransaction(this, connectWithoutCaches(), lockMillis);
     return outerOrNull;
   }
 
@@ -234,10 +242,6 @@ public final class PostgresEngine extends JdbcEngine {
     }
   }
 
-  void noteDeferral(String definition) {
-    defers |= definition.toUpperCase(Locale.ROOT).contains("DEFERR");
-  }
-
   @Override
   public EngineControl control() {
     return control;
@@ -260,11 +264,6 @@ public final class PostgresEngine extends JdbcEngine {
     return placed.containsValue(table.qualified())
         ? own.replace(from, " FROM " + table.qualified())
         : own;
-  }
-
-  /** Whether there may be constraints that are checked at the commit. */
-  boolean defers() {
-    return defers;
   }
 
   @Override

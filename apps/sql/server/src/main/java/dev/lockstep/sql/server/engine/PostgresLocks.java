@@ -18,7 +18,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** Finds the locks that go with recorded rows on PostgreSQL. */
 @NullMarked
@@ -38,9 +37,6 @@ final class PostgresLocks {
   private final JdbcConnection connection;
   private final Set<RowLock> locks = new HashSet<>();
 
-  /** Null under the rules that look every parent up. */
-  private @Nullable Preparation beforeLookupsOrNull;
-
   PostgresLocks(PostgresControl.Layout layout, JdbcConnection connection) {
     this.layout = layout;
     this.connection = connection;
@@ -56,7 +52,7 @@ final class PostgresLocks {
     return locks;
   }
 
-  Set<RowLock> ofRows(RowChanges changes) throws SQLException {
+  private Set<RowLock> ofRows(RowChanges changes, Preparation preparation) throws SQLException {
     for (String name : changes.tables()) {
       TableInfo table = table(name);
       List<Object[]> old = new ArrayList<>(changes.rows(table, -1));
@@ -64,7 +60,7 @@ final class PostgresLocks {
       addWritten(name, old);
       List<Object[]> added = changes.rows(table, 1);
       for (DatabaseSchema.Reference reference : targets.references(table)) {
-        addParents(reference, table, added, old);
+        addParents(reference, table, added, old, preparation);
       }
     }
     return locks;
@@ -74,11 +70,15 @@ final class PostgresLocks {
     void run() throws SQLException;
   }
 
-  /** The same with fewer queries, and one lock in place of very many on a table. */
+  /**
+   * For these rows, with one lock in place of very many on a table. The preparation precedes any
+   * query.
+   */
   Set<RowLock> ofReportedRows(RowChanges changes, Preparation preparation) throws SQLException {
-    beforeLookupsOrNull = preparation;
+
     Map<RowLock, List<RowLock>> byTable =
-        ofRows(changes).stream().collect(Collectors.groupingBy(lock -> lock.on(RowLock.WHOLE)));
+        ofRows(changes, preparation).stream()
+            .collect(Collectors.groupingBy(lock -> lock.on(RowLock.WHOLE)));
     Set<RowLock> found = new HashSet<>();
     byTable.forEach(
         (whole, each) -> found.addAll(each.size() > RowLock.ROWS_MAX ? List.of(whole) : each));
@@ -120,7 +120,11 @@ final class PostgresLocks {
   }
 
   private void addParents(
-      DatabaseSchema.Reference reference, TableInfo table, List<Object[]> added, List<Object[]> old)
+      DatabaseSchema.Reference reference,
+      TableInfo table,
+      List<Object[]> added,
+      List<Object[]> old,
+      Preparation preparation)
       throws SQLException {
     RowLock lock = onParent(reference);
     if (!RowWriter.isStored(table, reference.columns())
@@ -137,12 +141,12 @@ final class PostgresLocks {
     if (keys.size() > RowLock.ROWS_MAX) {
       locks.add(lock);
       return;
-    } else if (beforeLookupsOrNull != null && !keys.isEmpty()) {
+    } else if (!keys.isEmpty()) {
       if (spellsParentKey(reference, table)) {
         keys.forEach(key -> locks.add(lock.on(RowLock.keyOf(text(key.toArray())))));
         return;
       }
-      beforeLookupsOrNull.run();
+      preparation.run();
     }
     String lookup =
         "("

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.engine;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,27 +14,26 @@ import org.postgresql.core.TransactionState;
 final class PostgresOuterTransaction implements OuterTransaction {
   /** A released savepoint leaves its settings behind. */
   private static final String SETTINGS =
-      "SET LOCAL search_path TO DEFAULT; SET LOCAL lock_timeout = 0; SET LOCAL check_function_bodies = on";
+      "SET LOCAL search_path TO DEFAULT; SET LOCAL lock_timeout = %d; SET LOCAL check_function_bodies = on";
 
   private final PostgresEngine engine;
   private final JdbcConnection connection;
+  private final String settings;
   private final AtomicLong inner = new AtomicLong();
 
-  /** For each savepoint, what was {@link #unchecked} there. */
-  private final List<List<PostgresConstraints>> savepoints = new ArrayList<>();
-
   /** Applied rows fire no triggers, so their deferred constraints are checked from here. */
-  private List<PostgresConstraints> unchecked = new ArrayList<>();
+  private final List<PostgresConstraints> unchecked = new ArrayList<>();
 
-  PostgresOuterTransaction(PostgresEngine engine) throws SQLException {
+  PostgresOuterTransaction(PostgresEngine engine, Connection jdbc, int lockMillis) {
     this.engine = engine;
-    connection = new JdbcConnection(engine, engine.connectWithoutCaches());
+    connection = new JdbcConnection(engine, jdbc);
+    settings = SETTINGS.formatted(lockMillis);
   }
 
   /** Begins an inner transaction. */
   JdbcConnection nested() throws SQLException {
     String name = "lockstep_inner_" + inner.incrementAndGet();
-    connection.run("SAVEPOINT " + name + "; " + SETTINGS);
+    connection.run("SAVEPOINT " + name + "; " + settings);
     return new JdbcConnection(engine, connection.jdbc(), name);
   }
 
@@ -45,12 +45,6 @@ final class PostgresOuterTransaction implements OuterTransaction {
 
   /** Also before a definition, after which the rows may not fit their tables any more. */
   void checkApplied() throws SQLException {
-    requireDeferred();
-    unchecked.clear();
-  }
-
-  /** The same where not every replica may execute it, so it forgets nothing. */
-  void requireDeferred() throws SQLException {
     for (PostgresConstraints each : unchecked) {
       if (!each.deferredHold(connection)) {
         throw new SQLException(
@@ -58,25 +52,7 @@ final class PostgresOuterTransaction implements OuterTransaction {
             "23000");
       }
     }
-  }
-
-  @Override
-  public void savepoint() throws SQLException {
-    savepoints.add(List.copyOf(unchecked));
-    connection.run("SAVEPOINT lockstep_outer_" + savepoints.size());
-  }
-
-  @Override
-  public void release(int savepoint) throws SQLException {
-    connection.run("RELEASE lockstep_outer_" + savepoint);
-    savepoints.subList(savepoint - 1, savepoints.size()).clear();
-  }
-
-  @Override
-  public void rollbackTo(int savepoint) throws SQLException {
-    connection.run("ROLLBACK TO lockstep_outer_" + savepoint);
-    unchecked = new ArrayList<>(savepoints.get(savepoint - 1));
-    savepoints.subList(savepoint, savepoints.size()).clear();
+    unchecked.clear();
   }
 
   @Override
@@ -86,7 +62,7 @@ final class PostgresOuterTransaction implements OuterTransaction {
           == TransactionState.FAILED) {
         throw new SQLException("the engine has ended the transaction by itself", "58000");
       }
-      connection.run(SETTINGS);
+      connection.run(settings);
       checkApplied();
       connection.commit();
     } finally {

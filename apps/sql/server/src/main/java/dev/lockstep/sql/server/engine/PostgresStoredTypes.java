@@ -98,6 +98,10 @@ final class PostgresStoredTypes {
           }
         });
     for (Map.Entry<String, Long> table : changed.entrySet()) {
+      // Rows that open transactions have written would be read as other values.
+      try (Statement statement = connection.createStatement()) {
+        statement.execute("LOCK TABLE ONLY " + table.getKey() + " IN SHARE MODE");
+      }
       recheck(connection, table.getKey(), table.getValue());
     }
   }

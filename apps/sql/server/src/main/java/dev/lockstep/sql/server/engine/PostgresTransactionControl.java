@@ -42,9 +42,6 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
 
   private final PostgresControl control;
 
-  /** The tables of the last recording, if its rows were too many. */
-  private final Set<String> overflowed = new HashSet<>();
-
   PostgresTransactionControl(JdbcConnection connection, PostgresControl control) {
     super(connection);
     this.control = control;
@@ -78,11 +75,6 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
   }
 
   @Override
-  public void startRecording() throws SQLException {
-    connection.runPrepared("SET LOCAL lockstep.recording = 'on'");
-  }
-
-  @Override
   public Recording stopRecording(int bytesMax) throws SQLException {
     long[] totals = new long[2];
     PostgresCatalog.each(
@@ -92,16 +84,24 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
           totals[0] = row.getLong(1);
           totals[1] = row.getBigDecimal(2).longValue();
         });
-    RowChanges changes = totals[0] > bytesMax ? null : readWritten();
-    overflowed.clear();
-    if (changes == null) {
-      PostgresCatalog.each(
-          connection.jdbc(),
-          "SELECT DISTINCT n.nspname, c.relname" + NAMED,
-          row -> overflowed.add(DatabaseSchema.name(row.getString(1), row.getString(2))));
-    }
+    boolean hasRows = totals[0] <= bytesMax;
+    RowChanges changes = hasRows ? readWritten() : new RowChanges();
+    PostgresLocks locks = new PostgresLocks(control.layout(), connection);
+    changes
+        .locks()
+        .addAll(
+            hasRows ? locks.ofReportedRows(changes, () -> {}) : locks.ofTables(writtenTables()));
     connection.runPrepared("DELETE FROM " + WRITTEN + "; SET LOCAL lockstep.recording = 'off'");
-    return new Recording(totals[1], changes);
+    return new Recording(totals[1], changes, hasRows);
+  }
+
+  private Set<String> writtenTables() throws SQLException {
+    Set<String> tables = new HashSet<>();
+    PostgresCatalog.each(
+        connection.jdbc(),
+        "SELECT DISTINCT n.nspname, c.relname" + NAMED,
+        row -> tables.add(DatabaseSchema.name(row.getString(1), row.getString(2))));
+    return tables;
   }
 
   private RowChanges readWritten() throws SQLException {
@@ -167,12 +167,6 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
   }
 
   @Override
-  public Set<RowLock> locks(@Nullable RowChanges changes) throws SQLException {
-    PostgresLocks locks = new PostgresLocks(control.layout(), connection);
-    return changes == null ? locks.ofTables(overflowed) : locks.ofRows(changes);
-  }
-
-  @Override
   public Resolution resolve(String sql, List<SqlParameter> parameters) throws SQLException {
     connection.runPrepared(
         "SET LOCAL debug_pretty_print = off; SET LOCAL client_min_messages = log; SET LOCAL debug_print_rewritten = on");
@@ -197,17 +191,6 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
   }
 
   @Override
-  public boolean needsExclusiveAccess(RowChanges changes) {
-    return constraints(changes).needExclusiveAccess();
-  }
-
-  @Override
-  public boolean conflicts(RowChanges changes, TransactionControl latest) throws SQLException {
-    return constraints(changes)
-        .conflict(connection, ((PostgresTransactionControl) latest).connection);
-  }
-
-  @Override
   public void apply(RowChanges changes) throws SQLException {
     if (!changes.tables().isEmpty()) {
       connection.run("SET LOCAL session_replication_role = replica");
@@ -215,16 +198,6 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
       connection.run("SET LOCAL session_replication_role = origin");
       constraints(changes).lockParents(connection);
     }
-  }
-
-  @Override
-  public boolean satisfiesDeferred(RowChanges changes) throws SQLException {
-    PostgresOuterTransaction outer = control.outer();
-    if (outer != null) {
-      outer.defer(constraints(changes));
-      return true;
-    }
-    return constraints(changes).deferredHold(connection);
   }
 
   @Override

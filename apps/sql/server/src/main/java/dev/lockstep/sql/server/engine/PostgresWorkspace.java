@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ public final class PostgresWorkspace {
    * What statements run under.
    *
    * @param plansForValues whether the planner looks at the values of parameters
+   * @param isBulk whether written rows go to a table, for {@link #recorded}
    */
   public record Context(
       Map<String, String> settings,
@@ -43,10 +45,11 @@ public final class PostgresWorkspace {
       long timeMicros,
       long seed,
       Map<String, Boolean> answers,
-      boolean plansForValues) {
-    /** For Lockstep's own statements, which report nothing. */
+      boolean plansForValues,
+      boolean isBulk) {
+    /** For Lockstep's own statements and for definitions, which report nothing. */
     public static Context waiting(int lockMillis) {
-      return new Context(Map.of(), lockMillis, 0, 0, Map.of(), false);
+      return new Context(Map.of(), lockMillis, 0, 0, Map.of(), false, true);
     }
   }
 
@@ -60,7 +63,12 @@ public final class PostgresWorkspace {
       RowChanges rows,
       List<Notification> notifications,
       List<String> lockCalls,
-      List<String> statements) {}
+      List<String> statements) {
+    /** Of a statement that has not needed its session. */
+    public static Trace of(RowChanges rows) {
+      return new Trace(rows, List.of(), List.of(), List.of());
+    }
+  }
 
   private record Told(long at, char kind, String schema, String name, String content) {}
 
@@ -100,7 +108,33 @@ public final class PostgresWorkspace {
       """
           + PostgresEngine.OURS;
 
-  private final PostgresControl control;
+  /** Sequences that the transaction has made or changed, and not merely drawn from. */
+  private static final String OWN_SEQUENCES =
+      """
+      SELECT n.nspname, c.relname FROM pg_catalog.pg_locks l
+      JOIN pg_catalog.pg_class c ON c.oid = l.relation JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace
+      WHERE l.pid = pg_catalog.pg_backend_pid() AND c.relkind = 'S' AND l.mode IN ('ShareRowExclusiveLock', 'AccessExclusiveLock')\
+      """;
+
+  /** The catalogue's rows are those of the snapshot, but its functions tell the present. */
+  private static final String REWRITTEN =
+      """
+      SELECT FROM pg_catalog.pg_locks l LEFT JOIN pg_catalog.pg_class c ON c.oid = l.relation
+      WHERE l.pid = pg_catalog.pg_backend_pid() AND l.relation >= 16384
+      AND coalesce(c.relfilenode, 0) <> pg_catalog.pg_relation_filenode(l.relation)
+      AND (pg_catalog.pg_identify_object('pg_catalog.pg_class'::regclass, l.relation, 0)).type = 'table'\
+      """;
+
+  /** A question about statements. */
+  public interface Question<T> {
+    T ask(EngineTransaction transaction) throws SQLException;
+  }
+
+  private PostgresControl control;
+
+  /** The one for which its statements were prepared. */
+  private PostgresControl.Layout layout;
+
   private final PostgresTransaction transaction;
   private final JdbcConnection connection;
   private final int process;
@@ -113,9 +147,10 @@ public final class PostgresWorkspace {
   private @Nullable Context entered;
 
   PostgresWorkspace(
-      PostgresControl control, PostgresTransaction transaction, boolean readsCommitted)
+      PostgresWorkspaces view, PostgresTransaction transaction, boolean readsCommitted)
       throws SQLException {
-    this.control = control;
+    control = view.control();
+    layout = control.layout();
     this.transaction = transaction;
     connection = transaction.connection();
     process = connection.jdbc().unwrap(PGConnection.class).getBackendPID();
@@ -133,6 +168,49 @@ public final class PostgresWorkspace {
   /** The number by which {@link PostgresWorkspaces#blocked} knows it. */
   public int process() {
     return process;
+  }
+
+  /**
+   * The next statement runs in this schema: the committed one, or one that {@link #fork} has led
+   * to.
+   */
+  @SuppressWarnings("ReferenceEquality") // each definition makes another
+  public void follow(PostgresWorkspaces view) throws SQLException {
+    control = view.control();
+    if (layout != control.layout()) {
+      layout = control.layout();
+      transaction.follow(view.engine());
+    }
+  }
+
+  /**
+   * An engine in which definitions are part of this transaction. It knows the schema as the view
+   * does. After {@link #enter}.
+   */
+  public Engine fork(PostgresWorkspaces view, int lockMillis) {
+    entered = null;
+    connection.markStale();
+    transaction.forgetSchema();
+    return new PostgresEngine(view.engine(), connection.jdbc(), lockMillis);
+  }
+
+  /** Asks under the fixed settings, and keeps no lock. */
+  public <T> T ask(String schema, int lockMillis, PostgresWorkspaces view, Question<T> question)
+      throws SQLException {
+    follow(view);
+    connection.run(
+        pending
+            + "SAVEPOINT question; SET LOCAL lock_timeout = "
+            + lockMillis
+            + "; SET LOCAL search_path = "
+            + PostgresSettings.path(schema.isEmpty() ? Dialect.DEFAULT_SCHEMA : schema));
+    pending.setLength(0);
+    try {
+      PostgresSettings.apply(connection, Map.of());
+      return question.ask(transaction);
+    } finally {
+      connection.run("ROLLBACK TO question; RELEASE question");
+    }
   }
 
   /** Sets the savepoint of a depth, with the next {@link #enter}. */
@@ -173,8 +251,8 @@ public final class PostgresWorkspace {
       List<Object> values =
           new ArrayList<>(
               List.of(
-                  tag,
-                  "" + Certificate.BYTES_MAX,
+                  context.isBulk ? "" : tag,
+                  "" + Certificate.ROW_BYTES_MAX,
                   "" + context.lockMillis,
                   context.plansForValues ? "force_custom_plan" : "force_generic_plan",
                   Instant.EPOCH.plus(context.timeMicros, ChronoUnit.MICROS).toString(),
@@ -225,11 +303,49 @@ public final class PostgresWorkspace {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /**
-   * Waits until no other transaction has written or locked rows of these tables, and keeps it so.
-   */
+  /** Waits until no other transaction has written rows of these tables, and keeps it so. */
   public void lock(Set<String> tables) throws SQLException {
-    connection.run("LOCK TABLE " + String.join(", ", tables) + " IN EXCLUSIVE MODE");
+    lock(tables, "SHARE");
+  }
+
+  private void lock(Set<String> tables, String mode) throws SQLException {
+    if (!tables.isEmpty()) {
+      connection.run(
+          "LOCK TABLE " + String.join(", ", new TreeSet<>(tables)) + " IN " + mode + " MODE");
+    }
+  }
+
+  /**
+   * The same for tables that it writes itself. Two such transactions would wait for each other with
+   * shared locks.
+   */
+  public void lockForWriting(Set<String> tables) throws SQLException {
+    lock(tables, "EXCLUSIVE");
+  }
+
+  /** Waits until no other transaction has changed the schema, and keeps it so. */
+  public void lockSchema(boolean changesIt) throws SQLException {
+    lock(Set.of(OWN + ".schema_lock"), changesIt ? "EXCLUSIVE" : "ROW SHARE");
+  }
+
+  /** The sequences that its definitions have made or changed. */
+  public Set<String> ownSequences() throws SQLException {
+    Set<String> names = new TreeSet<>();
+    PostgresCatalog.each(
+        connection.jdbc(),
+        OWN_SEQUENCES,
+        row -> names.add(DatabaseSchema.name(row.getString(1), row.getString(2))));
+    return names;
+  }
+
+  /**
+   * Whether it has used a table that was made, emptied or rewritten since its snapshot, which shows
+   * no rows of that.
+   */
+  public boolean hasUsedNewerTable() throws SQLException {
+    AtomicBoolean found = new AtomicBoolean();
+    PostgresCatalog.each(connection.jdbc(), REWRITTEN, row -> found.set(true));
+    return found.get();
   }
 
   /**
@@ -265,6 +381,16 @@ public final class PostgresWorkspace {
             new PostgresLocks(control.layout(), connection)
                 .ofReportedRows(trace.rows, this::useFixedSettings));
     return trace;
+  }
+
+  /**
+   * In place of {@link #trace}, the rows of a bulk statement. A function could forge them, so the
+   * engine's transaction must not be committed in place of them.
+   */
+  public TransactionControl.Recording recorded(int bytesMax) throws SQLException {
+    useFixedSettings();
+    entered = null;
+    return transaction.control().stopRecording(bytesMax);
   }
 
   private void leave(long used, String path) throws SQLException {
@@ -423,9 +549,9 @@ public final class PostgresWorkspace {
         : "";
   }
 
-  /** Ends the statement that runs, if one does. Any thread. */
+  /** Ends whatever its session does now. Any thread. */
   public void cancel() {
-    transaction.cancel();
+    connection.cancelAnything();
   }
 
   /** Commits all that was done. */

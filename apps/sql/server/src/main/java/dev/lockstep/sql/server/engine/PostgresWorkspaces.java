@@ -27,6 +27,14 @@ public final class PostgresWorkspaces {
     applier = new PostgresApplier(engine, control);
   }
 
+  PostgresEngine engine() {
+    return engine;
+  }
+
+  PostgresControl control() {
+    return control;
+  }
+
   /** The schema has changed. */
   void refresh(Connection connection) throws SQLException {
     hasUnstableChecks = false;
@@ -39,7 +47,7 @@ public final class PostgresWorkspaces {
     PostgresTransaction transaction = new PostgresTransaction(engine, engine.take());
     try {
       transaction.startWithoutSnapshot(schema);
-      return new PostgresWorkspace(control, transaction, readsCommitted);
+      return new PostgresWorkspace(this, transaction, readsCommitted);
     } catch (SQLException e) {
       transaction.rollback();
       throw e;
@@ -49,7 +57,7 @@ public final class PostgresWorkspaces {
   /** Begins a transaction, and takes its snapshot now. */
   public PostgresWorkspace pin() throws SQLException {
     return new PostgresWorkspace(
-        control, (PostgresTransaction) engine.begin("", Engine.Patience.SHORT), false);
+        this, (PostgresTransaction) engine.begin("", Engine.Patience.SHORT), false);
   }
 
   /** The {@linkplain PostgresWorkspace#process processes} that wait for a lock. */

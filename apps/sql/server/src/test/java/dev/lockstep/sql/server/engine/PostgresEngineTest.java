@@ -75,9 +75,7 @@ class PostgresEngineTest {
     assertThat(value(early, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
     early.rewind();
     assertThat(value(early, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
-    EngineTransaction again = early.undisturbed();
-    assertThat(value(again, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
-    again.rollback();
+    early.rollback();
     EngineTransaction late = engine.begin("", Patience.LONG);
     assertThat(value(late, "SELECT v FROM t WHERE id = 1")).isEqualTo(11);
     late.rollback();
@@ -137,11 +135,11 @@ class PostgresEngineTest {
     transaction.rewind();
     assertThat(value(transaction, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
     transaction.useSchema(elsewhere);
-    EngineTransaction again = transaction.undisturbed();
-    assertThat(value(again, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
-    again.useSchema(elsewhere);
-    run(again, "INSERT INTO t VALUES (2, 78)");
-    again.commit();
+    transaction.rewind();
+    assertThat(value(transaction, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
+    transaction.useSchema(elsewhere);
+    run(transaction, "INSERT INTO t VALUES (2, 78)");
+    transaction.commit();
     EngineTransaction late = engine.begin("", Patience.SHORT);
     assertThat(value(late, "SELECT COUNT(*) FROM t")).isEqualTo(2L);
     late.rollback();
@@ -203,10 +201,10 @@ class PostgresEngineTest {
     EngineTransaction late = engine.begin("", Patience.LONG);
     change("UPDATE t SET v = 11 WHERE id = 1");
     assertConflict(late, "UPDATE t SET v = 12 WHERE id = 1");
-    EngineTransaction again = late.undisturbed();
-    assertThat(value(again, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
-    run(again, "UPDATE t SET v = 22 WHERE id = 2");
-    again.commit();
+    late.rewind();
+    assertThat(value(late, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
+    run(late, "UPDATE t SET v = 22 WHERE id = 2");
+    late.commit();
     EngineTransaction after = engine.begin("", Patience.LONG);
     assertThat(value(after, "SELECT v FROM t WHERE id = 2")).isEqualTo(22);
     after.rollback();
@@ -265,10 +263,10 @@ class PostgresEngineTest {
       }
     }
     assertThat(found).isEqualTo(FailureKind.CANCELLED);
-    EngineTransaction again = waiting.undisturbed();
+    waiting.rewind();
     holder.rollback();
-    run(again, "UPDATE t SET v = 13 WHERE id = 1");
-    again.commit();
+    run(waiting, "UPDATE t SET v = 13 WHERE id = 1");
+    waiting.commit();
   }
 
   @Test

@@ -26,12 +26,6 @@ final class Group implements Subject {
 
   private static final int BASE_BYTES = 2_000;
 
-  /**
-   * Longer than a drawn transaction, so that none is restarted for a new base. Shorter than a
-   * statement's timeout: an open transaction may wait for a lock whose holder cannot begin.
-   */
-  private static final long DRAIN_MICROS = TimeUnit.SECONDS.toMicros(10);
-
   private static final long READY_NANOS = TimeUnit.SECONDS.toNanos(180);
 
   private final String name = "differential-" + UUID.randomUUID();
@@ -48,11 +42,7 @@ final class Group implements Subject {
             .checkpointPeriod(CHECKPOINT_PERIOD)
             .sql(
                 new SqlSettings(
-                    defaults.transactionMicrosMax(),
-                    defaults.transactionsMax(),
-                    defaults.transactionsPerClientMax(),
-                    BASE_BYTES,
-                    DRAIN_MICROS))
+                    defaults.transactionsMax(), defaults.transactionsPerClientMax(), BASE_BYTES))
             .start();
     LockstepDriver.name(name, cluster.client());
     connection = connect().orElseThrow();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.testkit.LocalSqlCluster;
+import dev.lockstep.testsupport.Await;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A transaction whose locks are gone commits nothing that depends on them. */
+/** A transaction keeps its locks beside definitions, and commits nothing once they are gone. */
 @Timeout(60)
 @Tag("integration")
 @NullMarked
@@ -84,39 +85,69 @@ class LostLocksTest {
     assertThat(group.value("SELECT n FROM account")).isEqualTo("2");
   }
 
-  @Test
-  void aWriterDoesNotCommitBehindATableLock() throws Exception {
-    run(one, "CREATE TABLE period (total int)");
-    run(one, "CREATE TABLE entry (amount int); INSERT INTO period VALUES (NULL)");
-    run(one, "BEGIN; INSERT INTO entry VALUES (50); SELECT total FROM period");
-    run(
-        other,
-        "BEGIN ISOLATION LEVEL REPEATABLE READ; LOCK entry IN SHARE MODE; UPDATE period SET total = (SELECT count(*) FROM entry); COMMIT");
-    conflicts(one, "COMMIT");
+  /** Starts statements that must wait for {@link #one}; the result is their end. */
+  private FutureTask<Void> waiting(String sql) throws Exception {
+    FutureTask<Void> task =
+        new FutureTask<>(() -> {
+          run(other, sql);
+          return null;
+        });
+    Thread.ofPlatform().start(task);
+    Await.until("a wait for a lock", () -> task.isDone() || isLockAwaited());
+    if (task.isDone()) {
+      task.get();
+    }
+    assertThat(task).as(sql).isNotDone();
+    return task;
+  }
+
+  private static boolean isLockAwaited() {
+    return group.databases.values().stream()
+        .anyMatch(address -> {
+          try (Connection direct = DriverManager.getConnection(address)) {
+            return !Front.value(direct, "SELECT count(*) FROM pg_locks WHERE NOT granted")
+                .equals("0");
+          } catch (SQLException e) {
+            throw new IllegalStateException(e);
+          }
+        });
+  }
+
+  private void waitsForCommit(String sql) throws Exception {
+    FutureTask<Void> task = waiting(sql);
+    run(one, "COMMIT");
+    task.get();
   }
 
   @Test
-  void aRowDoesNotGoToATableThatItsViewHasLeft() throws Exception {
+  void aTableLockWaitsForAWriterAndShowsItsRows() throws Exception {
+    run(one, "CREATE TABLE period (total int)");
+    run(one, "CREATE TABLE entry (amount int); INSERT INTO period VALUES (NULL)");
+    run(one, "BEGIN; INSERT INTO entry VALUES (50); SELECT total FROM period");
+    waitsForCommit(
+        "BEGIN ISOLATION LEVEL REPEATABLE READ; LOCK entry IN SHARE MODE; UPDATE period SET total = (SELECT count(*) FROM entry); COMMIT");
+    assertThat(group.value("SELECT total FROM period")).isEqualTo("1");
+  }
+
+  @Test
+  void aViewLeavesItsTableOnlyAfterItsWriters() throws Exception {
     run(one, "CREATE TABLE old (id int); CREATE VIEW orders AS SELECT * FROM old");
     run(one, "BEGIN; INSERT INTO orders VALUES (2)");
-    run(
-        other,
+    waitsForCommit(
         "CREATE TABLE new (id int); CREATE OR REPLACE VIEW orders AS SELECT * FROM new; INSERT INTO new SELECT * FROM old");
-    conflicts(one, "COMMIT");
+    assertThat(group.value("SELECT id FROM orders")).isEqualTo("2");
   }
 
   @Test
   void anInsertedKeyAdmitsOne() throws Exception {
     String sale =
-        "INSERT INTO mutex VALUES (1); INSERT INTO seat SELECT 1 WHERE NOT EXISTS (SELECT FROM seat);";
+        "INSERT INTO mutex VALUES (1); INSERT INTO seat SELECT 1 WHERE NOT EXISTS (SELECT FROM seat); DELETE FROM mutex;";
     run(one, "CREATE TABLE mutex (id int PRIMARY KEY); CREATE TABLE seat (n int)");
-    for (String rest : List.of("", "CREATE TABLE receipt ();")) {
-      run(one, "DELETE FROM seat");
-      run(one, "BEGIN; " + sale);
-      run(other, "BEGIN; COMMENT ON TABLE seat IS 'x'; " + sale + "DELETE FROM mutex; COMMIT");
-      conflicts(one, "DELETE FROM mutex;" + rest + "COMMIT");
-      assertThat(group.value("SELECT count(*) FROM seat")).isEqualTo("1");
-    }
+    run(one, "BEGIN; " + sale.replace("DELETE FROM mutex;", ""));
+    FutureTask<Void> second = waiting("BEGIN; COMMENT ON TABLE seat IS 'x'; " + sale + "COMMIT");
+    run(one, "DELETE FROM mutex; COMMIT");
+    second.get();
+    assertThat(group.value("SELECT count(*) FROM seat")).isEqualTo("1");
   }
 
   @Test
@@ -133,9 +164,68 @@ class LostLocksTest {
         """);
     run(one, sale);
     run(other, "CREATE INDEX ON poster (n)");
-    run(other, sale + "; COMMIT");
-    conflicts(one, "COMMIT");
+    waitsForCommit(sale + "; COMMIT");
     assertThat(group.value("SELECT count(*) FROM ticket")).isEqualTo("1");
+  }
+
+  @Test
+  void aWriterWaitsForAMigrationAndFindsItsColumn() throws Exception {
+    run(
+        one,
+        "CREATE TABLE price (id serial PRIMARY KEY, euros int); INSERT INTO price (euros) VALUES (1)");
+    run(
+        one,
+        "BEGIN; ALTER TABLE price ADD cents int DEFAULT 7; UPDATE price SET cents = 100 * euros");
+    assertThat(group.value("SELECT price::text FROM price"))
+        .as("a query waits for nobody")
+        .isEqualTo("(1,1)");
+    waitsForCommit("INSERT INTO price (euros) VALUES (2)");
+    assertThat(group.value("SELECT sum(cents) FROM price")).isEqualTo("107");
+  }
+
+  @Test
+  void aDefinitionWithALockTimeoutSparesAWriter() throws Exception {
+    run(one, "CREATE TABLE busy (n int)");
+    run(one, "BEGIN; INSERT INTO busy VALUES (1)");
+    run(other, "SET lock_timeout = 50");
+    assertThatThrownBy(() -> run(other, "ALTER TABLE busy ADD m int"))
+        .extracting("SQLState")
+        .isEqualTo("55P03");
+    run(one, "COMMIT");
+  }
+
+  /** PostgreSQL itself takes no lock on the tables for these. */
+  @Test
+  void namesInAnEffectKeepTheirMeaning() throws Exception {
+    run(
+        one,
+        "CREATE SCHEMA a; CREATE TYPE mood AS ENUM ('up', 'down'); CREATE TABLE a.diary (m mood)");
+    run(one, "BEGIN; INSERT INTO a.diary VALUES ('up')");
+    waitsForCommit(
+        "ALTER TYPE mood RENAME VALUE 'up' TO 'high'; ALTER TYPE mood RENAME VALUE 'down' TO 'up'");
+    run(one, "BEGIN; INSERT INTO a.diary VALUES ('high')");
+    waitsForCommit("ALTER SCHEMA a RENAME TO b; CREATE SCHEMA a; CREATE TABLE a.diary (m mood)");
+    assertThat(group.value("SELECT string_agg(m::text, ' ') FROM b.diary")).isEqualTo("high high");
+  }
+
+  @Test
+  void aCopyOfATableWaitsForItsWriters() throws Exception {
+    run(one, "CREATE TABLE original (id int PRIMARY KEY)");
+    run(one, "BEGIN; INSERT INTO original VALUES (1)");
+    waitsForCommit(
+        "CREATE TABLE duplicate AS SELECT id FROM original; UPDATE duplicate SET id = id + 1");
+    assertThat(group.value("SELECT id FROM duplicate")).isEqualTo("2");
+  }
+
+  @Test
+  void aSnapshotOutlastsDefinitionsButShowsNoRewrittenTableAsEmpty() throws Exception {
+    run(
+        one,
+        "CREATE TABLE kept (n int); CREATE TABLE rewritten (n int); INSERT INTO rewritten VALUES (1)");
+    run(one, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM kept");
+    run(other, "INSERT INTO kept VALUES (1); ALTER TABLE rewritten ALTER n TYPE bigint");
+    assertThat(Front.value(one, "SELECT count(*) FROM kept")).isEqualTo("0");
+    conflicts(one, "SELECT count(*) FROM rewritten");
   }
 
   /** As Flyway does, whose history waits for the migration on its other connection. */
@@ -149,18 +239,6 @@ class LostLocksTest {
     run(one, "COMMIT");
     assertThat(group.value("SELECT count(*) || ' ' || sum(id + m) FROM history, data"))
         .isEqualTo("1 6");
-  }
-
-  @Test
-  void aTransactionIsRepeatedOnlyWithTheSameResultsAndRows() throws Exception {
-    run(
-        one,
-        "CREATE TABLE source (n int); CREATE TABLE copy (n int); INSERT INTO source VALUES (1)");
-    for (String use : List.of("SELECT n FROM source", "INSERT INTO copy SELECT n FROM source")) {
-      run(one, "BEGIN; SELECT pg_advisory_xact_lock(8); INSERT INTO copy VALUES (0); " + use);
-      run(other, "COMMENT ON TABLE copy IS 'x'; UPDATE source SET n = n + 1");
-      conflicts(one, "COMMIT");
-    }
   }
 
   @Test

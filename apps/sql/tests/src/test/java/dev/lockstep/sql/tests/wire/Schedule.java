@@ -24,6 +24,11 @@ record Schedule(long seed, String level, int sessions, List<Step> steps) {
       CREATE TABLE part (id int PRIMARY KEY, item int REFERENCES item ON DELETE CASCADE);
       CREATE TABLE total (id int PRIMARY KEY, parts int);
       CREATE TABLE copy (n int);
+      CREATE VIEW items AS SELECT * FROM item;
+      CREATE TABLE gate (n int PRIMARY KEY);
+      INSERT INTO gate VALUES (1);
+      CREATE FUNCTION skip() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RETURN NULL; END $$;
+      CREATE TRIGGER skip BEFORE UPDATE ON gate FOR EACH ROW EXECUTE FUNCTION skip();
       CREATE FUNCTION count_parts() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
         UPDATE total SET parts = parts + CASE TG_OP WHEN 'INSERT' THEN 1 ELSE -1 END;
         RETURN NULL;
@@ -73,6 +78,20 @@ record Schedule(long seed, String level, int sessions, List<Step> steps) {
           "SELECT n FROM item WHERE id IN (SELECT id FROM item WHERE id = K FOR NO KEY UPDATE)",
           "SELECT pg_advisory_xact_lock(K)");
 
+  /** Each leaves a schema in which all others do what they did before. */
+  private static final List<String> AROUND_DEFINITIONS =
+      List.of(
+          "ALTER TABLE item ALTER n SET DEFAULT V",
+          "ALTER TABLE copy ALTER n TYPE int USING n + V",
+          "ALTER TABLE part ALTER item SET STATISTICS V",
+          "COMMENT ON TABLE total IS 'V'",
+          "CREATE OR REPLACE VIEW items AS SELECT * FROM item WHERE V > 0",
+          "TRUNCATE copy",
+          "UPDATE items SET n = n + V WHERE id = K RETURNING n",
+          "UPDATE gate SET n = n",
+          "LOCK TABLE item IN SHARE MODE",
+          "LOCK TABLE copy IN EXCLUSIVE MODE");
+
   /** Their results tell of other sessions' locks, which no serial order has. */
   private static final List<String> PEEKING =
       List.of(
@@ -86,14 +105,21 @@ record Schedule(long seed, String level, int sessions, List<Step> steps) {
    */
   record Step(int index, int session, String sql) {}
 
+  /**
+   * A negative seed also draws definitions and locks on tables. It runs at READ COMMITTED, where
+   * they cause no 40001, and in transactions, because a query with auto-commit does not wait for
+   * them.
+   */
   static Schedule draw(long seed) {
     Random random = new Random(new SplittableRandom(seed).nextLong());
     String level =
-        List.of(READ_COMMITTED, READ_COMMITTED, "REPEATABLE READ", SERIALIZABLE)
-            .get(random.nextInt(4));
+        seed < 0
+            ? READ_COMMITTED
+            : List.of(READ_COMMITTED, READ_COMMITTED, "REPEATABLE READ", SERIALIZABLE)
+                .get(random.nextInt(4));
     int sessions = List.of(2, 2, 3, 3, SESSIONS_MAX).get(random.nextInt(5));
     List<Deque<String>> scripts =
-        Stream.generate(() -> script(random, level)).limit(sessions).toList();
+        Stream.generate(() -> script(random, level, seed < 0)).limit(sessions).toList();
     List<Step> steps = new ArrayList<>();
     while (scripts.stream().anyMatch(each -> !each.isEmpty())) {
       int session = random.nextInt(sessions);
@@ -104,10 +130,10 @@ record Schedule(long seed, String level, int sessions, List<Step> steps) {
     return new Schedule(seed, level, sessions, steps);
   }
 
-  private static Deque<String> script(Random random, String level) {
+  private static Deque<String> script(Random random, String level, boolean defines) {
     Deque<String> script = new ArrayDeque<>();
-    if (random.nextInt(5) == 0) {
-      script.add(statement(random, level));
+    if (!defines && random.nextInt(5) == 0) {
+      script.add(statement(random, level, defines));
       return script;
     }
     script.add("BEGIN");
@@ -116,7 +142,7 @@ record Schedule(long seed, String level, int sessions, List<Step> steps) {
       if (saves) {
         script.add("SAVEPOINT s");
       }
-      script.add(statement(random, level));
+      script.add(statement(random, level, defines));
       if (saves) {
         script.add(random.nextInt(4) == 0 ? "RELEASE s" : "ROLLBACK TO s");
       }
@@ -125,9 +151,11 @@ record Schedule(long seed, String level, int sessions, List<Step> steps) {
     return script;
   }
 
-  private static String statement(Random random, String level) {
+  private static String statement(Random random, String level, boolean defines) {
     List<String> from =
-        !level.equals(SERIALIZABLE) && random.nextInt(7) == 0 ? PEEKING : STATEMENTS;
+        defines && random.nextInt(5) < 2
+            ? AROUND_DEFINITIONS
+            : !level.equals(SERIALIZABLE) && random.nextInt(7) == 0 ? PEEKING : STATEMENTS;
     return from.get(random.nextInt(from.size()))
         .replaceAll("\\bK\\b", "" + (random.nextInt(3) == 0 ? 2 : 1))
         .replaceAll("\\bN\\b", "" + (random.nextInt(3) == 0 ? 4 : 3))

@@ -52,6 +52,22 @@ class SchedulesTest {
   }
 
   @Test
+  @Tag("integration")
+  void oneReplicaDoesWhatPostgresDoesAroundDefinitions() throws Exception {
+    compare(1, LongStream.rangeClosed(-20, -1));
+  }
+
+  @Test
+  @Tag("slow")
+  void aGroupDoesWhatPostgresDoesAroundDefinitions() throws Exception {
+    long first = Long.getLong("schedules.seed", 1);
+    compare(
+        REPLICAS,
+        LongStream.range(first, first + Integer.getInteger("schedules.count", 300) / 3)
+            .map(seed -> -seed));
+  }
+
+  @Test
   @Tag("slow")
   void aGroupDoesWhatPostgresDoes() throws Exception {
     long first = Long.getLong("schedules.seed", 1);
@@ -183,7 +199,7 @@ class SchedulesTest {
         answer.index(),
         answer.version(),
         answer.result() instanceof StepResult.Wrote wrote
-            ? new StepResult.Wrote(shown, wrote.digest(), wrote.carry(), wrote.rows())
+            ? new StepResult.Wrote(shown, wrote.rows())
             : shown);
   }
 

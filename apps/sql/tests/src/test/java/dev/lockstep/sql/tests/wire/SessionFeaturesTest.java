@@ -284,25 +284,6 @@ class SessionFeaturesTest {
   }
 
   @Test
-  void aTableLockThatWasPassedFailsItsTransaction() throws Exception {
-    run(one, "CREATE TABLE booth (id int PRIMARY KEY)");
-    run(one, "BEGIN; LOCK TABLE booth IN SHARE MODE; INSERT INTO booth VALUES (1)");
-    run(other, "BEGIN; CREATE TABLE beside_booth (); INSERT INTO booth VALUES (2); COMMIT");
-    fails(one, "COMMIT", "40001");
-  }
-
-  @Test
-  void aTransactionFailsIfItsOwnTableIsEmptied() throws Exception {
-    run(
-        other,
-        "CREATE TABLE emptied (id int PRIMARY KEY, n int); INSERT INTO emptied VALUES (1, 1)");
-    run(one, "BEGIN; UPDATE emptied SET n = 2");
-    run(other, "TRUNCATE emptied; INSERT INTO emptied VALUES (1, 5)");
-    fails(one, "COMMIT", "40001");
-    assertThat(group.value("SELECT n FROM emptied")).isEqualTo("5");
-  }
-
-  @Test
   void aTransactionThatOutgrowsACommandEndsNoOther() throws Exception {
     run(one, "CREATE TABLE page (id int PRIMARY KEY, body text); INSERT INTO page VALUES (0, '')");
     run(one, "BEGIN; UPDATE page SET body = 'edited'");
@@ -318,8 +299,7 @@ class SessionFeaturesTest {
   }
 
   @Test
-  void aStatementThatNeedsTheLeaseWaitsForTheWritersOfItsTableAndSparesSnapshots()
-      throws Exception {
+  void aLargeStatementWaitsForTheWritersOfItsTableAndSparesSnapshots() throws Exception {
     run(one, "CREATE TABLE scan (id int PRIMARY KEY, body text); INSERT INTO scan VALUES (0, '')");
     try (Connection reader = group.front.connect();
         SqlSession export = group.cluster.client().openSession()) {
@@ -343,15 +323,14 @@ class SessionFeaturesTest {
   }
 
   @Test
-  void aDefinitionEndsAnIdleHolderOfLocks() throws Exception {
+  void aDefinitionSparesAnUnrelatedHolderOfLocks() throws Exception {
     for (String form :
         List.of("CREATE TABLE unrelated ()", "BEGIN; DROP TABLE unrelated; COMMIT")) {
       run(one, "BEGIN; SELECT * FROM counter WHERE id = 9 FOR UPDATE; SAVEPOINT s");
       run(other, form);
-      fails(one, NEXT.formatted(9), "40001");
-      fails(one, "ROLLBACK TO s", "25P02");
-      run(one, "ROLLBACK");
+      run(one, NEXT.formatted(9) + "; COMMIT");
     }
+    assertThat(group.value("SELECT n FROM counter WHERE id = 9")).isEqualTo("2");
   }
 
   @Test

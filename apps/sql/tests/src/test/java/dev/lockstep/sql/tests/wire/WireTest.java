@@ -140,27 +140,12 @@ class WireTest {
             psql(
                 """
                 CREATE TABLE node (id int PRIMARY KEY, up int REFERENCES node DEFERRABLE INITIALLY DEFERRED);
-                BEGIN; CREATE TABLE leased (id int);
+                BEGIN; CREATE TABLE migrated (id int);
                 INSERT INTO node SELECT 1, 2;
                 SET CONSTRAINTS ALL IMMEDIATE;
                 ROLLBACK;
                 """))
         .containsSubsequence("INSERT 0 1", "ERROR:  23", "ROLLBACK");
-  }
-
-  @Test
-  void aSchemaChangeEndsAnIdleTransactionThatHasWritten() throws Exception {
-    try (Connection one = group.front.connect();
-        Connection other = group.front.connect()) {
-      other.createStatement().execute("CREATE TABLE token (id uuid DEFAULT gen_random_uuid())");
-      one.setAutoCommit(false);
-      one.createStatement().execute("INSERT INTO token DEFAULT VALUES");
-
-      other.createStatement().execute("CREATE TABLE unrelated (id int)");
-
-      assertThatThrownBy(one::commit).hasFieldOrPropertyWithValue("SQLState", "40001");
-      assertThat(Front.value(other, "SELECT count(*) FROM token")).isEqualTo("0");
-    }
   }
 
   @Test
