@@ -846,12 +846,27 @@ final class WorkspaceStatement {
       return reply(StepResult.NOTHING_DONE, Notes.asking(question));
     }
     return failed(
-        "40001".equals(e.getSQLState())
+        "40001".equals(e.getSQLState()) || isKeyOfLaterCommit(e)
             ? SqlFailure.conflict()
             : new SqlFailure(
                 Objects.requireNonNullElse(e.getSQLState(), "HY000"),
                 0,
                 String.valueOf(e.getMessage())));
+  }
+
+  /** A serializable transaction may have found the key free. It could not commit anyway. */
+  private boolean isKeyOfLaterCommit(SQLException failure) {
+    if (header.isolation() != Isolation.SERIALIZABLE
+        || !header.isPinned()
+        || !"23505".equals(failure.getSQLState())) {
+      return false;
+    }
+    settled();
+    return database
+        .history()
+        .isOutdated(
+            List.of(database.workspaces().root(PostgresWorkspace.tableOf(failure))),
+            header.snapshot());
   }
 
   private Reply failed(SqlFailure failure) {

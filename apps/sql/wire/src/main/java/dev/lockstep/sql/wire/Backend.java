@@ -344,7 +344,9 @@ final class Backend implements AutoCloseable {
     } else {
       link.begin('C')
           .string(
-              result.tag().startsWith("SELECT ") ? "SELECT " + (portal.sent - from) : result.tag())
+              result.columns() != null && result.tag().startsWith("SELECT ")
+                  ? "SELECT " + (portal.sent - from)
+                  : result.tag())
           .send();
     }
   }

@@ -131,18 +131,32 @@ final class Statements {
   }
 
   /** A table that a query has filled is reported with the number of its rows. */
-  private Result define(Sql sql, List<Argument> arguments) throws SQLException {
-    Result result = inGroup(sql, arguments);
+  private Result define(Sql sql, List<Argument> arguments) throws IOException, SQLException {
     int name = sql.has(1, "UNLOGGED") ? 3 : 2;
-    if (!result.tag().equals("CREATE TABLE")
-        || sql.has(name, "IF NOT EXISTS")
-        || !Verbs.fills(sql)) {
-      return result;
+    int query = Verbs.tag(sql).equals("CREATE TABLE") ? Verbs.fillingAt(sql) : -1;
+    if (query < 0 || sql.has(name, "IF NOT EXISTS")) {
+      return inGroup(sql, arguments);
     }
     String table = sql.part(name, name + (sql.has(name + 1, ".") ? 3 : 1)).text();
-    SqlRows count =
-        transactions.execute(SqlStatement.of("SELECT count(*) FROM " + table)).rowsOrNull();
-    return Result.of("SELECT " + count.rows().get(0)[0]);
+    if (transactions.attempt(() -> inGroup(sql, arguments), "0A000"::equals)) {
+      SqlRows count =
+          transactions.execute(SqlStatement.of("SELECT count(*) FROM " + table)).rowsOrNull();
+      return Result.of("SELECT " + count.rows().get(0)[0]);
+    }
+    // Not every replica can execute this query, but a committee can agree on its rows.
+    int end = sql.size() - (sql.has(sql.size() - 2, "WITH DATA") ? 2 : 0);
+    transactions.beginImplicit();
+    Runner runner = this::withoutArguments;
+    String filled =
+        runner
+            .runAll(
+                sql.part(0, end).text()
+                    + " WITH NO DATA; INSERT INTO "
+                    + table
+                    + " "
+                    + sql.part(query, end).text())
+            .tag();
+    return Result.of(filled.replace("INSERT 0", "SELECT"));
   }
 
   private Result setConstraints(Sql sql) throws SQLException {

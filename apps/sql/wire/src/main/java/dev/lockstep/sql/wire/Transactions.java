@@ -238,22 +238,30 @@ final class Transactions implements AutoCloseable {
   }
 
   /**
-   * Does work in the open transaction. It is undone without an error if it fails in an expected
-   * way.
+   * Does work, in the open transaction if there is one. If it fails in an expected way, it is
+   * undone and this returns false.
    */
-  void attempt(Work work, Predicate<String> expectedState) throws IOException, SQLException {
-    String name = mark("").sessionName;
-    ready().setSavepoint(name);
-
+  boolean attempt(Work work, Predicate<String> expectedState) throws IOException, SQLException {
+    String name = isOpen() ? mark("").sessionName : null;
+    if (name != null) {
+      ready().setSavepoint(name);
+    }
+    boolean isDone = true;
     try {
       work.run();
     } catch (SQLException e) {
       if (!expectedState.test(Errors.state(e))) {
         throw e;
       }
-      session.rollbackTo(name);
+      isDone = false;
     }
-    session.releaseSavepoint(name);
+    if (name != null) {
+      if (!isDone) {
+        session.rollbackTo(name);
+      }
+      session.releaseSavepoint(name);
+    }
+    return isDone;
   }
 
   Result savepoint(Sql sql) throws SQLException {

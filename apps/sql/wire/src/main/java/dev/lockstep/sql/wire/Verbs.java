@@ -22,14 +22,14 @@ final class Verbs {
     return DEFINING.contains(sql.word(0));
   }
 
-  /** Whether a CREATE TABLE takes rows from a query. */
-  static boolean fills(Sql sql) throws SQLException {
+  /** Where the query begins from which a CREATE TABLE takes rows; -1 if it takes none. */
+  static int fillingAt(Sql sql) throws SQLException {
     for (int at = 0; at < sql.size(); at = sql.has(at, "(") ? sql.closing(at) + 1 : at + 1) {
       if (sql.has(at, "AS")) {
-        return !sql.has(sql.size() - 2, "NO DATA");
+        return sql.has(sql.size() - 2, "NO DATA") ? -1 : at + 1;
       }
     }
-    return false;
+    return -1;
   }
 
   /** Whether it changes or locks rows, other than through a function of the user's. */

@@ -536,6 +536,18 @@ public final class PostgresWorkspace {
         : "";
   }
 
+  /**
+   * The table whose constraint a statement has violated; no table's name if the engine does not
+   * say.
+   */
+  public static String tableOf(SQLException failure) {
+    ServerErrorMessage told =
+        failure instanceof PSQLException own ? own.getServerErrorMessage() : null;
+    return told == null || told.getSchema() == null || told.getTable() == null
+        ? ""
+        : DatabaseSchema.name(told.getSchema(), told.getTable());
+  }
+
   /** Whether a statement was interrupted because it had too much to report. */
   public static boolean isTooLarge(SQLException failure) {
     return interruption(failure).equals(PostgresSessionFunctions.TOO_LARGE);

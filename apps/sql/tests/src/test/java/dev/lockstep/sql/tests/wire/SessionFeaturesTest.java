@@ -247,6 +247,30 @@ class SessionFeaturesTest {
   }
 
   @Test
+  void aTableIsMadeFromAnyQueryThatCanFillOne() throws Exception {
+    String query = " (n, total) AS SELECT x % 2, sum(x) FROM generate_series(1, 4) x GROUP BY 1";
+    try (Statement statement = one.createStatement()) {
+      assertThat(statement.executeUpdate("CREATE TABLE sums" + query)).isEqualTo(2);
+    }
+    run(one, "BEGIN; CREATE TABLE public.more_sums" + query + " WITH DATA; COMMIT");
+    assertThat(group.value("SELECT sum(total) FROM (TABLE sums UNION ALL TABLE more_sums) t"))
+        .isEqualTo("20");
+    fails(one, "CREATE TABLE halfway AS SELECT 1 / (x - 2) FROM generate_series(1, 4) x", "22012");
+    fails(one, "TABLE halfway", "42P01");
+  }
+
+  @Test
+  void serializableReportsAKeyThatWasTakenSinceItsSnapshotAsAConflict() throws Exception {
+    String check = "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT count(*) FROM login; ";
+    run(one, "CREATE TABLE login (name text PRIMARY KEY)");
+    run(one, check);
+    run(other, check + "INSERT INTO login VALUES ('ann'); COMMIT");
+    fails(one, "INSERT INTO login VALUES ('ann')", "40001");
+    run(one, "ROLLBACK");
+    fails(one, check + "INSERT INTO login VALUES ('ann')", "23505");
+  }
+
+  @Test
   void anExportGetsThePositionsOfSequences() throws Exception {
     try (SqlSession session = group.cluster.client().openSession()) {
       assertThat(session.execute(SqlStatement.of(ExportRequest.SEQUENCES)).rowsOrNull().rows())
