@@ -107,6 +107,13 @@ final class Agreement {
       int master = members.get(0);
       long since = System.nanoTime();
       Reply lead = leadOrNull(members, floor);
+      if (lead == null && conversation.isWaiting(master) && conversation.isAwaited(master)) {
+        // It may wait behind a statement that waits itself, and which only it has.
+        Agreed first = togetherOrNull(members, members, floor);
+        if (first != null) {
+          return first;
+        }
+      }
       leadNanos = System.nanoTime() - since;
       if (lead != null && lead.state() == State.AGAIN && !header.isPinned()) {
         // The order tells whether the master's excuse is true.

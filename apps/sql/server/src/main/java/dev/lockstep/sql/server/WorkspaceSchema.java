@@ -63,8 +63,8 @@ record WorkspaceSchema(
   }
 
   /**
-   * Makes a definition in an engine transaction that has locked the schema. After a failure, that
-   * must return to a savepoint.
+   * Makes a definition in an engine transaction, which must lock the schema before it keeps the
+   * result. After a failure, that must return to a savepoint.
    *
    * @param positions where the engine's sequences are set first: {@link #positions}, for which the
    *     caller has them to itself, or only {@link #own}. The latter is right unless the result

@@ -220,15 +220,37 @@ final class WorkspaceStatement {
     boolean mayDepend = database.analyzer().definitions().mayDependOnPositions(text);
     Attempt attempt =
         () -> {
-          Reply reply = define(step, statement, copiesRows, false);
+          boolean mayStepBack = run.turn() == Turn.LEAD && !schema.isChanged() && !copiesRows;
+          Reply reply =
+              define(step, statement, copiesRows, mayStepBack ? Way.IMPATIENT : Way.PLAIN);
+          if (mayStepBack) {
+            task.reset(WorkspaceTask.Stop.BLOCKED);
+            reply =
+                reply != null && reply.state() == State.BLOCKED
+                    ? define(step, statement, copiesRows, Way.SCHEMA_LAST)
+                    : reply;
+          }
           SqlFailure failure = reply == null ? null : reply.result().failureOrNull();
           // A sequence is out of its new bounds only if it stands where the group has it.
           return needsPositions
                   || (mayDepend && failure != null && failure.sqlState().equals("22023"))
-              ? atSequences(positioned -> define(step, statement, copiesRows, positioned))
+              ? atSequences(positioned ->
+                  define(step, statement, copiesRows, positioned ? Way.POSITIONED : Way.PLAIN))
               : reply;
         };
     return copiesRows ? steadily(true, attempt) : attempt.run();
+  }
+
+  /** How a definition is run. */
+  private enum Way {
+    /** It locks the schema, and then waits for its tables. */
+    PLAIN,
+    /** It waits only briefly for its tables, whose users may want to change the schema too. */
+    IMPATIENT,
+    /** It waits for its tables, and is run again unless the schema is free then. */
+    SCHEMA_LAST,
+    /** It has the engine's sequences to itself, and sets them. */
+    POSITIONED
   }
 
   /**
@@ -236,18 +258,21 @@ final class WorkspaceStatement {
    * sequences.
    */
   private @Nullable Reply define(
-      AnalyzedStep step, LoggedStatement statement, boolean copiesRows, boolean positioned)
+      AnalyzedStep step, LoggedStatement statement, boolean copiesRows, Way way)
       throws SQLException {
+    boolean positioned = way == Way.POSITIONED;
     PostgresWorkspace engine = begin();
     Waiting waiting = positioned ? Waiting.FOR_TABLES_IN_TURN : Waiting.FOR_TABLES;
     return undoing(() -> {
-      task.stoppable(
-          engine,
-          waiting,
-          () -> {
-            engine.lockSchema(true);
-            return true;
-          });
+      if (way != Way.SCHEMA_LAST) {
+        task.stoppable(
+            engine,
+            waiting,
+            () -> {
+              engine.lockSchema(true);
+              return true;
+            });
+      }
       if (header.isPinned() && database.history().hasDefinitionSince(header.snapshot())) {
         // Queries of the catalogue would show an earlier schema than the engine uses.
         workspace.undoStatement();
@@ -256,7 +281,7 @@ final class WorkspaceStatement {
       WorkspaceSchema after =
           task.stoppable(
               engine,
-              waiting,
+              way == Way.IMPATIENT ? Waiting.HOLDS_OTHERS_UP : waiting,
               () ->
                   schema.after(
                       statement,
@@ -265,7 +290,9 @@ final class WorkspaceStatement {
                       positioned ? schema.positions() : schema.own()));
       boolean lacksPositions = !positioned && after.hasTakenOverSince(schema);
       needsPositions |= lacksPositions;
-      if (lacksPositions || (copiesRows && !holdsSteady(engine))) {
+      if ((way == Way.SCHEMA_LAST && !engine.lockSchemaIfFree())
+          || lacksPositions
+          || (copiesRows && !holdsSteady(engine))) {
         workspace.undoStatement();
         return null;
       }

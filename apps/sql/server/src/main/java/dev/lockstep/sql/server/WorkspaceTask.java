@@ -39,7 +39,7 @@ final class WorkspaceTask {
   /** What it means if a statement waits for a lock. */
   enum Waiting {
     PLAIN,
-    /** Others wait for the sequences meanwhile. */
+    /** Others wait for the sequences or the schema meanwhile. */
     HOLDS_OTHERS_UP,
     /** It locks whole tables. */
     FOR_TABLES,

@@ -369,12 +369,13 @@ final class Workspaces implements AutoCloseable {
       Reply reply = request.carryOut(version);
       List<Slot> waiting =
           reply != null
-                  && reply.notes().has(Notes.Flag.SKIPS)
+                  && (reply.notes().has(Notes.Flag.SKIPS) || reply.state() == State.BLOCKED)
                   && task.request.work() instanceof Run run
                   && (run.turn() == Turn.TOGETHER || run.turn() == Turn.PROBE)
               ? pauseWaiting()
               : List.of();
       try {
+        task.reset(WorkspaceTask.Stop.BLOCKED);
         return waiting.isEmpty() ? reply : request.carryOut(version);
       } finally {
         unpause(waiting);
@@ -412,7 +413,7 @@ final class Workspaces implements AutoCloseable {
 
   /**
    * Undoes the statements that wait. Only the master has the locks that they have taken so far, so
-   * the others cannot skip those rows.
+   * the others neither skip those rows nor meet those locks.
    */
   private List<Slot> pauseWaiting() throws SQLException {
     Set<Integer> blocked = database.workspaces().blocked();

@@ -328,6 +328,19 @@ public final class PostgresWorkspace {
     lock(Set.of(OWN + ".schema_lock"), changesIt ? "EXCLUSIVE" : "ROW SHARE");
   }
 
+  /** The same for a change, without waiting. After false, it must return to a savepoint. */
+  public boolean lockSchemaIfFree() throws SQLException {
+    try {
+      connection.run("LOCK TABLE " + OWN + ".schema_lock IN EXCLUSIVE MODE NOWAIT");
+      return true;
+    } catch (SQLException e) {
+      if (!"55P03".equals(e.getSQLState())) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
   /** The sequences that its definitions have made or changed. */
   public Set<String> ownSequences() throws SQLException {
     Set<String> names = new TreeSet<>();

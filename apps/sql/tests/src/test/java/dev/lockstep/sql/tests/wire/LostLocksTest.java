@@ -194,6 +194,20 @@ class LostLocksTest {
     run(one, "COMMIT");
   }
 
+  /** Only the master has the locks of a statement that waits, and its place in the queue. */
+  @Test
+  void whoMeetsOnlyAWaitingDefinitionGoesFirst() throws Exception {
+    run(one, "CREATE TABLE queued (n int); CREATE TABLE beside (n int)");
+    run(one, "BEGIN; INSERT INTO queued VALUES (1)");
+    FutureTask<Void> definition = waiting("ALTER TABLE queued ADD m int");
+    try (Connection third = group.front.connect()) {
+      run(third, "SET lock_timeout = 50; INSERT INTO queued VALUES (2)");
+    }
+    run(one, "ALTER TABLE beside ADD m int; COMMIT");
+    definition.get();
+    assertThat(group.value("SELECT sum(n) + count(m) FROM queued")).isEqualTo("3");
+  }
+
   /** PostgreSQL itself takes no lock on the tables for these. */
   @Test
   void namesInAnEffectKeepTheirMeaning() throws Exception {
