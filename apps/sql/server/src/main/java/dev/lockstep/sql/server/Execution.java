@@ -17,6 +17,7 @@ import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import dev.lockstep.sql.server.engine.RowLock;
 import dev.lockstep.sql.server.engine.TableInfo;
+import dev.lockstep.sql.server.engine.TransactionControl;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -154,6 +155,31 @@ final class Execution {
       locks.addAll(first.locking().tables());
     }
     return counts != null;
+  }
+
+  /**
+   * Executes one direct change without recording its rows. Does nothing and returns null for any
+   * other step.
+   */
+  TransactionControl.@Nullable Recording summed(
+      PostgresWorkspace engine, @Nullable List<Long> ids, List<StepResult> results)
+      throws SQLException, RefusedSql {
+    if (step.batch()) {
+      return null;
+    }
+    Analysis analysis = step.analyses().getFirst();
+    SqlStatement statement = step.statements().getFirst();
+    if (analysis.summing() == null || statement.keys().wanted()) {
+      return null;
+    }
+    PostgresWorkspace.Sum sum =
+        engine.executeSumming(
+            analysis.summing() + comment,
+            Objects.requireNonNull(analysis.numbered())
+                .bind(statement.parameters(), Objects.requireNonNullElse(ids, List.of())));
+    results.add(counted(sum.rows()));
+    locks.addAll(analysis.locking().tables());
+    return sum.recording();
   }
 
   /** Returns how many rows of generated keys there are with this result. */

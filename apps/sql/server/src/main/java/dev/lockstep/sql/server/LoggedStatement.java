@@ -12,6 +12,7 @@ import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.Trait;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
+import dev.lockstep.sql.server.engine.TransactionControl;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +94,11 @@ record LoggedStatement(
             true));
     Execution execution = new Execution(database, engine.transaction(), analyzed, settings);
     List<Long> drawn = analyzed.has(Trait.DRAWS) ? ids : null;
-    if (!(analyzed.batch() && execution.reportedTogether(engine, drawn, new ArrayList<>()))) {
+    TransactionControl.Recording summed = execution.summed(engine, drawn, new ArrayList<>());
+    if (summed != null) {
+      return summed.checksum() == checksum;
+    } else if (!(analyzed.batch()
+        && execution.reportedTogether(engine, drawn, new ArrayList<>()))) {
       execution.reported(drawn, "", new ArrayList<>());
     }
     return engine.recorded(0).checksum() == checksum;

@@ -566,7 +566,7 @@ final class WorkspaceStatement {
     boolean mayBeLogged =
         isBulk && step.mode() != Analysis.Mode.RECORDED && (ids != null || !step.has(Trait.DRAWS));
     try {
-      TransactionControl.Recording recording = null;
+      TransactionControl.Recording recording;
       PostgresWorkspace.Trace trace;
       task.begin(
           engine,
@@ -580,13 +580,14 @@ final class WorkspaceStatement {
         engine.transaction().control().position(before);
         isPositioned = true;
         together = together && execution.reportedTogether(engine, ids, results);
-        if (!together) {
+        recording = mayBeLogged ? execution.summed(engine, ids, results) : null;
+        if (!together && recording == null) {
           execution.reported(ids, then, results);
         }
         if (call.isLast() && database.workspaces().defers()) {
           engine.checkDeferred();
         }
-        if (isBulk) {
+        if (isBulk && recording == null) {
           recording =
               engine.recorded(mayBeLogged && step.mode() == Analysis.Mode.DIRECT ? 0 : room());
         }

@@ -63,6 +63,18 @@ class TrialTest {
   }
 
   @Test
+  void aDirectChangeIsComparedByItsRowsToo() throws Exception {
+    replica.run(HEAVY.replace(" t ", " u "));
+    SqlCommand commit = commitOf("UPDATE u SET id = -id");
+    replica.alter("UPDATE u SET id = 0 WHERE id = 1");
+    assertThat(replica.order(commit)).isEqualTo(Publication.PASSED);
+
+    assertThat(replica.order(commitOf("UPDATE u SET id = -id")))
+        .isInstanceOf(SqlReply.Committed.class);
+    assertThat(replica.read("SELECT min(id), max(id) FROM u")).isEqualTo("[[-300, 0]]");
+  }
+
+  @Test
   void oneThatDependsOnTheOrderOfRowsDoesNot() throws Exception {
     assertThat(
             replica

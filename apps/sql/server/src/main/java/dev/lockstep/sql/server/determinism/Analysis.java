@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param plain the statement that draws from the engine's sequences
  * @param numbered the same with parameters for what it draws; null if that is not possible
  * @param listed whether it writes only rows that its text lists or names by their key
+ * @param summing {@code numbered} changed to return the count of its rows and the sum of their
+ *     hashes; null unless it is a direct change that returns nothing
  * @param labels of the result, where a rewrite has changed them
  * @param shape null unless the engine must prove it deterministic
  */
@@ -23,6 +25,7 @@ public record Analysis(
     Mode mode,
     Set<Trait> traits,
     boolean listed,
+    @Nullable String summing,
     @Nullable List<String> labels,
     Locking locking,
     @Nullable Shape shape) {
@@ -54,7 +57,8 @@ public record Analysis(
   Analysis unproved() {
     Set<Trait> more = EnumSet.of(Trait.UNPROVED);
     more.addAll(traits);
-    return new Analysis(plain, numbered, Mode.RECORDED, more, listed, labels, locking, shape);
+    return new Analysis(
+        plain, numbered, Mode.RECORDED, more, listed, summing, labels, locking, shape);
   }
 
   /** Whether it locks rows with {@code FOR UPDATE} or the like. */

@@ -203,7 +203,7 @@ public final class Analyzer {
     if (kind == StatementPolicy.Kind.DEFINE || setsConstraints) {
       Plan plan = new Plan(kind, given.sql(), List.of(), Plan.Order.NONE, List.of(), true, false);
       return new Analysis(
-          plan, plan, Analysis.Mode.DIRECT, Set.of(), false, null, Locking.NONE, null);
+          plan, plan, Analysis.Mode.DIRECT, Set.of(), false, null, null, Locking.NONE, null);
     }
     Scan scan = new Scan(given, names, inSchema);
     SingleWrite write = SingleWrite.of(given, inSchema, schema, source);
@@ -352,6 +352,9 @@ public final class Analyzer {
         mode,
         Collections.unmodifiableSet(traits),
         listed,
+        mode == Analysis.Mode.DIRECT && numbered != null && write != null && !write.returnsRows()
+            ? write.summing(numbered.sql())
+            : null,
         columns == null ? null : columns.stream().map(SqlColumn::label).toList(),
         locking,
         !compared ? Shape.of(tokens) : null);

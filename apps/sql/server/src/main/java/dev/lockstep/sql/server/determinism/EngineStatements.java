@@ -65,6 +65,7 @@ record EngineStatements(DefinitionRules definitions, StoredCode code, LockFinder
         Set.copyOf(traits),
         false,
         null,
+        null,
         new Locking(whole, List.of(), null, !whole.isEmpty()),
         null);
   }

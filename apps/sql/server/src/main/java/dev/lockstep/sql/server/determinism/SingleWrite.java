@@ -3,6 +3,7 @@ package dev.lockstep.sql.server.determinism;
 import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.EngineControl;
+import dev.lockstep.sql.server.engine.LockTargets;
 import dev.lockstep.sql.server.engine.TableInfo;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -72,6 +73,13 @@ final class SingleWrite {
 
   boolean returnsRows() {
     return has("RETURNING");
+  }
+
+  /** See {@link Analysis#summing}. */
+  String summing(String sql) {
+    String row = LockTargets.text("", table.stored().stream().map(TableInfo.Column::name).toList());
+    return "WITH lockstep_written AS (%s RETURNING pg_catalog.hashtextextended(%s.bounded(%s), 0) AS hash) SELECT count(*)::text, coalesce(sum(hash), 0)::text FROM lockstep_written"
+        .formatted(sql, EngineControl.OWN_SCHEMA, row);
   }
 
   /** Whether it reads any rows but those that it writes. */

@@ -5,6 +5,7 @@ import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.Notification;
 import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlStatement;
+import java.math.BigInteger;
 import java.security.SecureRandom;
 import java.sql.BatchUpdateException;
 import java.sql.SQLException;
@@ -404,6 +405,34 @@ public final class PostgresWorkspace {
     useFixedSettings();
     entered = null;
     return transaction.control().stopRecording(bytesMax);
+  }
+
+  /** How many rows a statement has written, and what stands for them. */
+  public record Sum(long rows, TransactionControl.Recording recording) {}
+
+  /**
+   * Executes a change that returns its count and its checksum. That is much faster than the trigger
+   * behind {@link #recorded}.
+   */
+  public Sum executeSumming(String sql, List<SqlParameter> values) throws SQLException {
+    connection.run("SET LOCAL lockstep.recording = 'off'");
+    Object[] row =
+        transaction.execute(sql, values, 0, SqlStatement.Keys.NONE).rowsOrNull().rows().getFirst();
+    useFixedSettings();
+    entered = null;
+    Set<String> written = new TreeSet<>();
+    PostgresCatalog.each(
+        connection.jdbc(),
+        TABLES + " AND l.mode = 'RowExclusiveLock'",
+        each -> written.add(DatabaseSchema.name(each.getString(1), each.getString(2))));
+    // An older snapshot may have other names, and then its statement fails.
+    written.retainAll(control.layout().tables().keySet());
+    RowChanges changes = new RowChanges();
+    changes.locks().addAll(new PostgresLocks(control.layout(), connection).ofTables(written));
+    return new Sum(
+        Long.parseLong((String) row[0]),
+        new TransactionControl.Recording(
+            new BigInteger((String) row[1]).longValue(), changes, false));
   }
 
   private void leave(long used, String path) throws SQLException {
