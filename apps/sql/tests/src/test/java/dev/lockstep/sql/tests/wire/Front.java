@@ -102,10 +102,17 @@ final class Front implements AutoCloseable {
   private Engine engine(int replica) {
     try {
       PostgresServer started = PostgresServer.start(folder.resolve("replica-" + replica), 0);
-      try (Connection direct = DriverManager.getConnection(started.address())) {
+      try (Connection direct =
+          DriverManager.getConnection(
+              started
+                  .address())) { // Far apart, because members of the committee use OIDs twice for
+                                 // each definition.
         direct
             .createStatement()
-            .execute("CREATE TABLE uses_oids (); DROP TABLE uses_oids;".repeat(1 + 7 * replica));
+            .execute(
+                "SELECT count(lo_unlink(lo_create(0))) FROM generate_series(0, "
+                    + 997 * replica
+                    + ")");
       }
       databases.put(replica, started.address());
       if (options.isEmpty()) {
