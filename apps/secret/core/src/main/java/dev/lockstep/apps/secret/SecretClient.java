@@ -425,22 +425,30 @@ public final class SecretClient {
       throw new SecretException(name, Reason.HELD);
     }
     Hpke oneTime = Hpke.generate(random);
-    Map.Entry<SecretInfo, Records.Content> read =
-        call(
-            name,
-            command(Operation.READ, name).bytes(oneTime.publicKey()),
-            true,
-            reply -> Map.entry(SecretInfo.read(reply), Records.Content.read(reply)));
+    Map.Entry<SecretInfo, Records.Content> read = recordRead(name, oneTime);
     SecretInfo info = read.getKey();
     Envelope envelope = read.getValue().envelope();
     Binding binding = new Binding(cluster, name, info.version(), read.getValue().writer());
     Map<Integer, byte[]> shares =
-        new ShareCollector(proxy, patience, this::stillReadable)
+        new ShareCollector(
+                proxy,
+                patience,
+                this::stillReadable,
+                // Under an idempotency key the repetition would record nothing.
+                () -> new SecretClient(proxy, patience).recordRead(name, oneTime))
             .collect(info, envelope, binding, oneTime);
     return new Opened(
         info,
         Sharing.open(envelope, binding, shares)
             .orElseThrow(() -> new SecretException(name, Reason.WRITER_AT_FAULT)));
+  }
+
+  private Map.Entry<SecretInfo, Records.Content> recordRead(String name, Hpke oneTime) {
+    return call(
+        name,
+        command(Operation.READ, name).bytes(oneTime.publicKey()),
+        true,
+        reply -> Map.entry(SecretInfo.read(reply), Records.Content.read(reply)));
   }
 
   /** Members give no share once the secret is replaced, or the reader is revoked. */

@@ -16,7 +16,11 @@ import org.jspecify.annotations.NullMarked;
 
 /** Asks the members for their shares after a recorded read, and checks each. */
 @NullMarked
-record ShareCollector(ServiceProxy proxy, Duration patience, Predicate<SecretInfo> stillReadable) {
+record ShareCollector(
+    ServiceProxy proxy,
+    Duration patience,
+    Predicate<SecretInfo> stillReadable,
+    Runnable recordAgain) {
   Map<Integer, byte[]> collect(SecretInfo info, Envelope envelope, Binding binding, Hpke oneTime) {
     View view = proxy.view();
     List<Integer> holders =
@@ -56,6 +60,9 @@ record ShareCollector(ServiceProxy proxy, Duration patience, Predicate<SecretInf
               info.name(), isBlamed ? Reason.WRITER_AT_FAULT : Reason.TOO_FEW_SHARES);
         } else if (!stillReadable.test(info)) {
           throw new SecretException(info.name(), Reason.CHANGED);
+        } else if (holders.size() - answers.size() > view.faults()) {
+          // A correct member is silent, so later reads of this client may have displaced the key.
+          recordAgain.run();
         }
       }
     }

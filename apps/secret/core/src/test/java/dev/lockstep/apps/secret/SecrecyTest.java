@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.api.DirectQueries;
+import dev.lockstep.api.Invoker;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Service;
@@ -200,6 +201,29 @@ class SecrecyTest {
             resumption,
             new ManagerApprovals(cluster.config(), other.view())
                 .extend(resumption.statement(), new byte[0], cluster.managerKeys()));
+  }
+
+  /** A gateway is one client, and a replica keeps only a client's last keys for a secret. */
+  @Test
+  void aReadThatManyOthersOvertakeStillGetsItsShares() {
+    as(owner).put("popular", VALUE, List.of());
+    InvocationHandler overtaken =
+        (proxy, method, arguments) -> {
+          Object reply = method.invoke(owner, arguments);
+          if (method.getName().startsWith("invokeOrdered")) {
+            for (int i = 0; i < 100; i++) {
+              read(owner, "popular", Hpke.generate(RANDOM));
+            }
+          }
+          return reply;
+        };
+    Invoker calls =
+        (Invoker)
+            Proxy.newProxyInstance(
+                Invoker.class.getClassLoader(), new Class<?>[] {Invoker.class}, overtaken);
+
+    assertThat(new SecretClient(owner, calls, Duration.ofSeconds(10)).get("popular"))
+        .isEqualTo(VALUE);
   }
 
   @Test
