@@ -41,6 +41,7 @@ final class Hazards {
               "java/util/random/RandomGenerator(Factory)?[^.]*\\.(of|getDefault)\\(",
               "java/util/Collections\\.shuffle\\(Ljava/util/List;\\)",
               "java/security/SecureRandom\\.(<init>|getInstance|getSeed)",
+              "javax/crypto/KEM\\$Encapsulator\\.encapsulate",
               "(java/security/KeyPair|javax/crypto/Key)Generator\\.gen"),
           rule(
               Hazard.ZONE,
@@ -102,6 +103,7 @@ final class Hazards {
               "java/lang/Thread\\.(getName|getId|threadId|getStackTrace)",
               "java/lang/(management/ManagementFactory|ProcessHandle)\\.",
               "java/net/(InetAddress\\.getLocalHost|NetworkInterface\\.)",
+              "java/lang/foreign/(MemorySegment\\.address|Linker\\.|SymbolLookup\\.)",
               "java/util/WeakHashMap\\.<init>",
               "dev/lockstep/api/ServiceHost\\.(replica|peers|askPeer|generation|deriveSecret|attests|allRestores)\\("),
           rule(Hazard.OWN_FOLDER, "dev/lockstep/api/ServiceHost\\.directory"),

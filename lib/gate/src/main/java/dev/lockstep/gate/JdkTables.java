@@ -192,7 +192,9 @@ final class JdkTables {
 
   /** Whether an object that the call makes passes changes on to the call's operands. */
   static boolean wraps(Call call) {
-    return call.name().matches("iterator|listIterator|wrap|asList|duplicate|slice")
+    return call.name()
+            .matches(
+                "iterator|listIterator|wrap|asList|duplicate|slice|reversed|descending\\w+|navigableKeySet|(head|tail|sub)(Map|Set)")
         || (call.isConstructor() && call.owner().matches("java/(io|util/zip|security)/.*"));
   }
 
