@@ -31,7 +31,7 @@ class LaunchScriptTest {
     Path java = Files.createDirectories(folder.resolve("java/bin")).resolve("java");
     Files.writeString(java, "#!/bin/sh\necho \"$LC_ALL\"\nprintf '%s\\n' \"$@\"\n");
     assertThat(java.toFile().setExecutable(true)).isTrue();
-    Files.writeString(folder.resolve("java/release"), "JAVA_VERSION=\"17.0.1\"\n");
+    Files.writeString(folder.resolve("java/release"), "JAVA_VERSION=\"25.0.1\"\n");
   }
 
   private List<String> started(Map<String, String> environment) throws Exception {
