@@ -128,7 +128,7 @@
     <commons-io.version>2.22.0</commons-io.version>
     <cvss-calculator.version>1.5.1</cvss-calculator.version>
     <!-- Parses contracts. Another version must accept the same modules. Tests compare with its interpreter. -->
-    <endive.version>1.2.0</endive.version>
+    <endive.version>1.3.1</endive.version>
     <maven-artifact.version>3.10.3</maven-artifact.version>
     <!-- The protocol buffers of Fabric, and the newest gRPC; both want protobuf-java 4. -->
     <fabric-protos.version>0.3.7</fabric-protos.version>
@@ -136,8 +136,8 @@
     <!-- H2 and JSqlParser replay the logs of earlier releases, which these versions wrote. -->
     <h2.version>2.5.252</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <!-- Typed services and contracts parse commands with it, so it takes only patches. -->
-    <jackson.version>2.21.10</jackson.version>
+    <!-- Parses what contracts return. Another version must accept the same texts. -->
+    <jackson.version>2.23.1</jackson.version>
     <jline.version>4.7.1</jline.version>
     <!-- Later versions print a notice of their own into the output of every test run. -->
     <jqwik.version>1.9.3</jqwik.version>
