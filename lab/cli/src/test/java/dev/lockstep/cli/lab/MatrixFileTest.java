@@ -72,8 +72,8 @@ class MatrixFileTest {
           from,to,ms/ a,b,25/ a,c,90/ b,a,25/ b,c,70 | one row and one column for each site
           site,a,b,c,d/ a,0,25,90,0/ b,25,0,70,0/ c,90,70,0,0/ d,0,0,0,0 | round trips of d are 0
           site,a,b,c,d/ a,0,25,90/ b,25,0,70,125/ c,90,70,0,65/ d,,125,65,0 | between a and d
-          site,a,b,c/ a,0,25,90/ b,25,0,70/ c,90,70,0/ Mean,57,47,80 | 'Mean' has no column
-          site,a,b,c,Mean/ a,0,25,90,57/ b,25,0,70,47/ c,90,70,0,80 | 'Mean' has no row
+          site,a,b,c/ a,0,25,90/ b,25,0,70/ c,90,70,0/ Mean,57,47,80 | '''Mean'' has no column'
+          site,a,b,c,Mean/ a,0,25,90,57/ b,25,0,70,47/ c,90,70,0,80 | '''Mean'' has no row'
           """)
   void whatCannotBeReadIsRefusedWithItsCause(String matrix, String cause) throws IOException {
     Commands.Output output = plan(matrix, "");
