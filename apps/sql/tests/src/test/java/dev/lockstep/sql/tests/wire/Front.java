@@ -102,11 +102,8 @@ final class Front implements AutoCloseable {
   private Engine engine(int replica) {
     try {
       PostgresServer started = PostgresServer.start(folder.resolve("replica-" + replica), 0);
-      try (Connection direct =
-          DriverManager.getConnection(
-              started
-                  .address())) { // Far apart, because members of the committee use OIDs twice for
-                                 // each definition.
+      try (Connection direct = DriverManager.getConnection(started.address())) {
+        // Far apart, because members of the committee use OIDs twice for each definition.
         direct
             .createStatement()
             .execute(
