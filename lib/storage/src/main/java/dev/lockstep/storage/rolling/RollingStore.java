@@ -284,6 +284,9 @@ public final class RollingStore implements SortedStore {
   /** Submits the sealed sets that no mark can take back any more. */
   private void settle() {
     int count = marks.isEmpty() ? undo.size() : marks.get(0).offset();
+    if (count == 0) {
+      return; // Clearing an empty range would still move all that follows it.
+    }
     List<Undo> settled = undo.subList(0, count);
     for (Undo step : settled) {
       if (step instanceof Sealed) {
