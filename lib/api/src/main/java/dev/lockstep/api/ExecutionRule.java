@@ -35,6 +35,9 @@ public enum ExecutionRule {
   /** A client can have a ledger record its enrolment with a call. */
   NAMED_CALLS(5),
 
+  /** A full ledger takes the commands that its service names as a {@link LedgerReserve}. */
+  LEDGER_RESERVE(5),
+
   /** A command that throws has no result, where it had an empty one. */
   NO_RESULT_AFTER_EXCEPTION(5),
   /** Each {@link StoredService} has a quota, and gets even the smallest first one. */

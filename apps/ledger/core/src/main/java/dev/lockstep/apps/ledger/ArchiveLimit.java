@@ -19,6 +19,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ArchiveLimit {
   private static final int WARN_PERCENT = 80;
+  private static final int RESERVE_PART = 8;
   private static final int NUMBERS_BYTES = 2 * Long.BYTES;
 
   private long serial;
@@ -35,6 +36,11 @@ final class ArchiveLimit {
   boolean allows(long usedBytes) {
     refusedAt = usedBytes > bytes ? usedBytes : 0;
     return usedBytes <= bytes;
+  }
+
+  /** The same for a call that may use the reserve beyond the quota. */
+  boolean reserveAllows(long usedBytes) {
+    return usedBytes - bytes <= bytes / RESERVE_PART;
   }
 
   /** Whether the last call would still not fit, or none would. Any thread. */

@@ -2,6 +2,8 @@ package dev.lockstep.apps.ledger;
 
 import dev.lockstep.api.BatchExecutable;
 import dev.lockstep.api.Executable;
+import dev.lockstep.api.ExecutionRule;
+import dev.lockstep.api.LedgerReserve;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.SingleExecutable;
@@ -105,6 +107,12 @@ final class InnerService {
 
   @Nullable String refusal(byte[] command, MessageContext context) {
     return ((Admission) service).refusal(command, context);
+  }
+
+  LedgerReserve.Claim claim(byte[] command, MessageContext context) {
+    return service instanceof LedgerReserve own && ExecutionRule.LEDGER_RESERVE.holdsIn(context)
+        ? own.claim(command, context)
+        : LedgerReserve.Claim.NONE;
   }
 
   /** Answers a declared read that was ordered. The service sees it as unordered. */

@@ -121,13 +121,26 @@ final class LedgerBatch {
       reply(context, wantsIndex, Operation.NO_ENTRY, result);
     } else if (!isAdmitted(command, context)) {
       return;
-    } else if (limit.allows(entries.usedBytes() + NewEntries.bytesOf(context) + command.length)) {
+    } else if (fits(command, context)) {
       NewEntries.Begun entry =
           entries.begin(Entry.Kind.CALL, context, command, Merkle.sha256(command));
       group.add(new Call(command, context, entry, wantsIndex, isNamed));
     } else {
       answer(limit::refusal);
     }
+  }
+
+  private boolean fits(byte[] command, MessageContext context) {
+    long entryBytes = (long) NewEntries.bytesOf(context) + command.length;
+    if (limit.allows(entries.usedBytes() + entryBytes)) {
+      return true;
+    }
+    executeGroup(); // a claim depends on the service's state
+    return switch (inner.claim(command, context)) {
+      case NONE -> false;
+      case RESERVE -> limit.reserveAllows(entries.usedBytes() + entryBytes);
+      case ALWAYS -> true;
+    };
   }
 
   /** Appends the entries. At least one command must have been added. */

@@ -82,6 +82,39 @@ class SecretCommandsTest extends GroupTest {
     Await.until("the condition", () -> group.run("status @g").out().contains("[service_degraded]"));
   }
 
+  @Tag("integration")
+  @Test
+  void writesThatFillTheLedgerStopNoReadAndNothingStopsARevocation() throws IOException {
+    start("--ledger --parameter ledger.bytes=16KiB");
+    group.ok("client-cert @g bob --role writer");
+    group.ok("secret put @g db/root @value --reader bob");
+    group.ok("secret put @g other @value");
+    repeatUntilFull("secret put @g other @value");
+    repeatUntilFull("secret grant @g other bob");
+
+    assertThat(get("@g/client-bob")).isEqualTo(VALUE);
+
+    repeatUntilFull("secret get @g/client-bob db/root");
+    repeatUntilFull("secret revoke @g/client-bob db/root client");
+    group.ok("secret revoke @g db/root bob");
+    group.ok("secret delete @g other");
+    // Only what has an effect passes, so the state bounds these entries.
+    assertThat(group.refused("secret revoke @g db/root bob")).contains("the ledger is full");
+    assertThat(group.refused("secret delete @g other")).contains("the ledger is full");
+
+    group.ok("ledger quota @g 1MiB");
+    assertThat(group.refused("secret get @g/client-bob db/root")).contains("may not read");
+    group.ok("ledger mirror @g @mirror --commands");
+    group.ok("trust @g @trust");
+    group.ok("ledger audit @mirror --trust @trust");
+  }
+
+  private void repeatUntilFull(String line) {
+    for (int calls = 0; !group.run(line).err().contains("the ledger is full"); calls++) {
+      assertThat(calls).as(line).isLessThan(50);
+    }
+  }
+
   @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"--store heap", "--store disk --ledger"})

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.lockstep.api.CallKind;
 import dev.lockstep.api.DirectQueries;
+import dev.lockstep.api.LedgerReserve;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Need;
 import dev.lockstep.api.ServiceCondition;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class SecretService extends StoredQuotaService
-    implements DirectQueries, VersionedService, ServiceHealth {
+    implements DirectQueries, VersionedService, ServiceHealth, LedgerReserve {
   /** The newest version. {@link SecretRule} says what each one changes. */
   public static final int VERSION = 2;
 
@@ -234,6 +235,40 @@ public final class SecretService extends StoredQuotaService
           true;
       case PUT, GRANT, WRITE -> false;
     };
+  }
+
+  /**
+   * A full ledger must not keep anybody's access alive. Reads can be repeated without end, so they
+   * get only the reserve.
+   */
+  @Override
+  public Claim claim(byte[] command, MessageContext context) {
+    if (!mayUseReserve(command)) {
+      return Claim.NONE;
+    }
+    try {
+      return endsAccess(new ByteReader(command), context.client()) ? Claim.ALWAYS : Claim.RESERVE;
+    } catch (RefusedException malformed) {
+      return Claim.RESERVE;
+    }
+  }
+
+  /** Whether it is a revocation or a deletion that will succeed, and so cannot be repeated. */
+  private boolean endsAccess(ByteReader command, UUID client) throws RefusedException {
+    command.u8(); // the format
+    int operation = command.u8();
+    if (operation != Operation.REVOKE.ordinal() && operation != Operation.DELETE.ordinal()) {
+      return false;
+    }
+    SecretInfo info = records.info(command.string(SecretInfo.MAX_NAME_BYTES));
+    UUID subject = operation == Operation.REVOKE.ordinal() ? command.client() : null;
+    command.end();
+    if (info == null || !info.owners().contains(client)) {
+      return false;
+    }
+    return subject == null
+        ? !info.isDeleted()
+        : info.mayRead(subject) && !without(info.owners(), subject).isEmpty();
   }
 
   private static void require(boolean condition, String name, Reason reason) {
