@@ -104,6 +104,14 @@ class NewCommandTest {
         .doesNotContain("{{");
   }
 
+  @Test
+  void noStepRunsAReplicaFromFilesThatABuildOverwrites() throws IOException {
+    String said = Commands.run("new", folder.resolve("a").toString()).out();
+    for (String steps : List.of(said, Files.readString(folder.resolve("a/README.md")))) {
+      assertThat(steps).contains("--classpath cluster/").doesNotContain("--classpath target");
+    }
+  }
+
   /** Otherwise Java prints four warnings at each start of the client. */
   @Test
   void theClientsJarMayLoadNativeLibraries() {

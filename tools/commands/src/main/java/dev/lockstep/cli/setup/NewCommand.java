@@ -60,7 +60,8 @@ final class NewCommand implements Callable<Integer> {
         Next, in %1$s:
           mvn package
           lockstep init cluster
-          lockstep up cluster --service %2$s --classpath target/%3$s.jar
+          mkdir cluster/code-1 && cp -r target/%3$s.jar target/lib cluster/code-1
+          lockstep up cluster --service %2$s --classpath cluster/code-1/%3$s.jar
           java -jar target/%3$s.jar cluster/client add apples 3
           lockstep down cluster
 
