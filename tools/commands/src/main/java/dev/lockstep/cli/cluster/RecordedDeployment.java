@@ -67,7 +67,7 @@ final class RecordedDeployment implements SupervisedRoll.Deployment {
     ChosenService tried = chosen.get(replica);
     if (tried != null && tried.isOwn() && !tried.fingerprint().equals(now)) {
       throw new CommandFailure(
-          "replica %d runs other code than %s; take --classpath out of its supervisor's command, and give it to 'lockstep roll'. The others were left alone"
+          "replica %d runs other code than %s; replace --classpath by --first-classpath in its supervisor's command. The others were left alone"
               .formatted(replica, tried.named().classpath()));
     }
   }

@@ -60,6 +60,14 @@ public final class ReplicaCommand implements Callable<Integer> {
 
   @Mixin private ServiceOptions service;
 
+  @Option(
+      names = ServiceOptions.FIRST_CLASSPATH,
+      paramLabel = "PATH",
+      description =
+          "For a supervisor: the class path of a replica that has recorded none yet. Unlike"
+              + " --classpath, it gives way to the one that 'lockstep roll' records.")
+  private String firstClasspath;
+
   @Mixin private ChangedResultsOption changed;
 
   @Option(
@@ -104,7 +112,20 @@ public final class ReplicaCommand implements Callable<Integer> {
     }
     LocalReplica local = new LocalReplica(opened);
 
-    return run(opened, service.choose(local));
+    return run(opened, withFirstClasspath(service.choose(local), opened.path()));
+  }
+
+  /** A replica that has lost its data goes on with the code that it ran last. */
+  private ChosenService withFirstClasspath(ChosenService chosen, Path folder) throws IOException {
+    if (firstClasspath == null || !chosen.isOwn() || !chosen.named().classpath().isEmpty()) {
+      return chosen;
+    }
+    String name = chosen.named().service();
+    ServiceRecord code =
+        ServiceRecord.read(folder)
+            .filter(last -> last.service().equals(name) && !last.classpath().isEmpty())
+            .orElse(new ServiceRecord(name, ChosenService.absolute(firstClasspath)));
+    return new ChosenService(code, chosen.isChange(), chosen.acceptsFindings());
   }
 
   /** Records the service before it can write anything, and takes that back if it does not start. */

@@ -19,6 +19,7 @@ import picocli.CommandLine.ParameterException;
 public final class ServiceOptions {
   static final String ACCEPT_FINDINGS = "--accept-findings";
 
+  static final String FIRST_CLASSPATH = "--first-classpath";
   private static final String FOR_NEW_GROUPS = "map";
 
   @Option(
@@ -124,6 +125,7 @@ public final class ServiceOptions {
         List.of(
             "--service",
             "--classpath",
+            FIRST_CLASSPATH,
             "--change-service",
             "--accept-changed-results",
             ACCEPT_FINDINGS)) {
