@@ -28,8 +28,9 @@ gateway:
     limits: {memory: 512Mi}
 
 backup:
-  # An existing ReadWriteMany claim that user 10001 may write. Without one, no backups are made.
+  # An existing ReadWriteMany claim that user 10001 may write. Required, unless you disable backups.
   claim: ""
+  disabled: false
   intervalHours: 24
   # How many each replica keeps.
   keep: 7

@@ -120,7 +120,7 @@ spec:
             - {name: data, mountPath: /var/lib/lockstep}
             # Native libraries are unpacked here.
             - {name: tmp, mountPath: /tmp}
-        {{- if .Values.backup.claim }}
+        {{- if not .Values.backup.disabled }}
         # In this pod, because a backup needs the replica's volume and its admin endpoint.
         - name: backup
           {{- include "lockstep.container" . | nindent 10 }}
@@ -148,10 +148,10 @@ spec:
             optional: true
         - name: tmp
           emptyDir: {}
-        {{- with .Values.backup.claim }}
+        {{- if not .Values.backup.disabled }}
         - name: backups
           persistentVolumeClaim:
-            claimName: {{ . | quote }}
+            claimName: {{ required "backups need backup.claim, an existing ReadWriteMany claim; to run without backups, set backup.disabled" .Values.backup.claim | quote }}
         {{- end }}
   volumeClaimTemplates:
     - metadata:

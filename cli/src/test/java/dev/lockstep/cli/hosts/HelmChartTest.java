@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.lockstep.cli.fixtures.OutsideProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -62,13 +63,25 @@ class HelmChartTest {
   private String template(String values) throws Exception {
     OutsideProgram.find("helm");
     String chart = Installations.ROOT.resolve("deploy/helm/lockstep").toString();
-    String command = "helm template x \"$0\" --namespace n --set $1 2>&1 || true";
+    String command =
+        "helm template x \"$0\" --namespace n --set backup.claim=b --set $1 2>&1 || true";
     return OutsideProgram.run(folder, Map.of(), "sh", "-c", command, chart, values);
   }
 
   @Test
+  void aGroupWithoutBackupsMustBeAskedFor() throws Exception {
+    assertThat(template("backup.claim=")).contains("backups need backup.claim");
+    assertThat(template("backup.claim=b")).contains("schedule-backups");
+    for (String claim : List.of("", "b")) {
+      assertThat(template("backup.disabled=true,backup.claim=" + claim))
+          .contains("kind: StatefulSet")
+          .doesNotContain("schedule-backups");
+    }
+  }
+
+  @Test
   void aRestoreNamesItsGenerationAndStopsNothing() throws Exception {
-    String values = "gateway.replicas=2,backup.claim=b,restore.backup=b";
+    String values = "gateway.replicas=2,restore.backup=b";
     assertThat(template(values)).contains("needs restore.generation");
     assertThat(template(values + ",restore.generation=0"))
         .contains("kind: Job", "replicas: 4", "replicas: 2")
