@@ -118,8 +118,10 @@ class ReleaseFixturesTest {
   @Test
   void aKeyThatTheOldestReleaseDidNotHaveIsNamed() throws Exception {
     ReleaseFolders.unpack(group, "7ce7ce7", "kv");
+    assertThat(group.path("kv/replica-0/replica.yaml")).content().contains("client-requests: ");
     assertThat(group.ok("replica @kv/replica-0 --print-config"))
-        .contains("client-requests: ", "client-bytes: ");
+        .contains("peer-requests: ")
+        .doesNotContain("client-requests", "client-bytes");
     Path yaml = group.path("kv/cluster.yaml");
     Files.writeString(
         yaml, Files.readString(yaml).replace("limits:\n", "limits:\n  client-in-flight: 4096\n"));

@@ -150,6 +150,6 @@ public record ReplicaDirectory(
         + ", the same at all replicas and clients.\n"
         + ClusterFile.write(cluster)
         + "\n"
-        + new ReplicaFile(clusterFile, settings).effective(cluster.limits());
+        + new ReplicaFile(clusterFile, settings).effective();
   }
 }

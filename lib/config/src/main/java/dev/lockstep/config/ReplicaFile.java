@@ -5,8 +5,6 @@ import static dev.lockstep.config.Yaml.quoted;
 
 import dev.lockstep.protocol.replica.ReplicaConfig.Budgets;
 import dev.lockstep.protocol.replica.ReplicaConfig.Timing;
-import dev.lockstep.protocol.replica.requests.RequestBudgets;
-import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.RulesVersion;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -100,9 +98,7 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
 
   private static Budgets budgets(Section budgets) throws IOException {
     Budgets defaults = Budgets.defaults();
-    // Keys of release 7ce7ce7. What a client may hold now follows from limits.client-in-flight.
-    budgets.integer("client-requests", 0);
-    budgets.quantity("client-bytes", Units.SIZE, 0);
+    budgets.drop("client-requests", "client-bytes"); // release 0.1 wrote them into each file
     Budgets read =
         new Budgets(
             budgets.integer("peer-requests", defaults.peerRequests()),
@@ -113,17 +109,9 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
     return read;
   }
 
-  /** {@link #write}, and the values in force for the deprecated keys. */
-  String effective(Limits limits) {
-    RequestBudgets room = RequestBudgets.of(limits, 0, 0);
-    String note = "deprecated and ignored; this follows from the cluster's limits";
-    return withoutStore()
-        + line("  client-requests", room.clientRequests(), note)
-        + "\n"
-        + line("  client-bytes", Units.SIZE.format(room.clientBytes()), note)
-        + "\n"
-        + store()
-        + service();
+  /** {@link #write}, and the optional sections. */
+  String effective() {
+    return withoutStore() + store() + service();
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.lockstep.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,6 +70,13 @@ public final class Section {
   public boolean has(String key) {
     known.add(key);
     return node.hasNonNull(key);
+  }
+
+  /** Leaves out keys that stored files may have, and that mean nothing any more. */
+  void drop(String... keys) {
+    if (node instanceof ObjectNode fields) {
+      fields.remove(List.of(keys));
+    }
   }
 
   private JsonNode required(String key) throws ConfigException {

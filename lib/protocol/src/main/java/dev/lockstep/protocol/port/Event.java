@@ -8,7 +8,6 @@ public enum Event {
   BAD_STOP,
   BAD_STOPDATA,
   BAD_SYNC,
-  BAD_VALUE,
   BAD_REQUEST,
   NOT_LEADER,
   NOT_MEMBER,

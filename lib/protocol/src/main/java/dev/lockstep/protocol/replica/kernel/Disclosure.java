@@ -40,8 +40,6 @@ final class Disclosure {
       return decision.batch().instance();
     } else if (message instanceof Message.Value value) {
       return value.batch().instance();
-    } else if (message instanceof Message.Results results) {
-      return results.instance();
     } else if (message instanceof EffectList list) {
       return list.first() + list.size() - 1;
     } else if (message instanceof Message.Missing missing) {

@@ -28,8 +28,6 @@ public final class FalseEffects extends Behaviour {
       context.send(to, new EffectList(absurd(list.first()), new Bytes(lies)));
     } else if (message instanceof FetchEffects fetch) {
       context.send(to, new FetchEffects(absurd(fetch.first()), absurd(fetch.last()), true));
-    } else if (message instanceof Message.Results results) {
-      context.send(to, new Message.Results(results.instance(), ~results.checksum()));
     } else {
       context.send(to, message);
     }
