@@ -96,6 +96,27 @@ class OrganisationsTest extends GroupTest {
   }
 
   @Test
+  void aRenewalTakesNoRoleThatTheEarlierCertificateWouldKeep() throws IOException {
+    startOne("");
+    group.ok("client-cert @g al --role writer,clerk");
+    String before = Files.readString(group.path("g/client-al/certificate.pem"));
+
+    assertThat(group.refused("client-cert @g al --renew --role reader,clerk"))
+        .contains("keep the role writer", "client-revoke DIR al", "--role clerk,writer,reader");
+    assertThat(group.path("g/client-al/certificate.pem")).hasContent(before);
+    group.ok("client-cert @g al --renew --role writer,clerk,reader");
+
+    group.ok("organisation @g lockstep --roles admin,writer,reader");
+    group.ok("client-cert @g al --renew --role writer,reader");
+
+    group.ok("client-authority @g");
+    group.ok("client-cert @g client --renew");
+    group.ok("client-authority @g --only");
+    group.ok("client-cert @g al --renew --role reader");
+    group.refused("kv put @g/client-al a 1");
+  }
+
+  @Test
   void anEarlierGroupKeepsItsRightsUntilItIsClosed() {
     startOne("--founded-under 4");
     group.ok("client-cert @g alice");

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -164,7 +165,8 @@ public final class Clients {
    * Replaces the certificate of a client with one from the current authority. The key stays, and
    * with it the identity; the private key need not be here.
    *
-   * @throws IOException with one sentence if the client's certificate or the authority is not here
+   * @throws IOException with one sentence if the client's certificate or the authority is not here,
+   *     or if the order leaves out a role that the earlier certificate still gives
    */
   public static ClientCertificate renew(ClusterDirectory directory, Order order)
       throws IOException {
@@ -186,6 +188,7 @@ public final class Clients {
               + " another name");
     }
     List<String> roles = Objects.requireNonNullElseGet(order.roles, old::roles);
+    requireRolesKept(directory, name, old, roles);
     ClientCertificate renewed =
         authority(directory, order, roles)
             .load()
@@ -197,6 +200,29 @@ public final class Clients {
                 roles);
     renewed.replace(folder);
     return renewed;
+  }
+
+  /** An earlier certificate stays valid. Even an expired one may have followed a longer one. */
+  private static void requireRolesKept(
+      ClusterDirectory directory, String name, ClientCertificate old, List<String> roles)
+      throws ConfigException {
+    Optional<Organisation> issuer = organisationOf(directory, old);
+    boolean hasOrganisations = Organisations.areIn(directory.view());
+    List<String> kept =
+        old.roles().stream()
+            .filter(role -> !hasOrganisations || issuer.filter(it -> it.mayGive(role)).isPresent())
+            .toList();
+    List<String> dropped = kept.stream().filter(role -> !roles.contains(role)).toList();
+    if (!dropped.isEmpty()) {
+      throw new ConfigException(
+          "a copy of %1$s's earlier certificate would keep the role %2$s. To take that away, run 'lockstep client-revoke DIR %1$s' and make a new client; to add roles, give --role %3$s"
+              .formatted(
+                  name,
+                  String.join(" and ", dropped),
+                  Stream.concat(kept.stream(), roles.stream())
+                      .distinct()
+                      .collect(Collectors.joining(","))));
+    }
   }
 
   /**

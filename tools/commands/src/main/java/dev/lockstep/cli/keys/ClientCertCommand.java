@@ -11,7 +11,6 @@ import dev.lockstep.crypto.ClientCertificate;
 import dev.lockstep.protocol.message.ClientId;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -81,8 +80,8 @@ public final class ClientCertCommand implements Callable<Integer> {
   @Option(
       names = "--renew",
       description =
-          "Give an existing client a new certificate. Its key and identity stay. The name 'client'"
-              + " means the first client.")
+          "Give an existing client a new certificate. Its key, identity and roles stay, and --role"
+              + " may name further ones with them. The name 'client' means the first client.")
   private boolean renew;
 
   @Option(names = "--json", description = "Print the result as one JSON object.")
@@ -107,19 +106,8 @@ public final class ClientCertCommand implements Callable<Integer> {
           spec.commandLine(),
           "--renew keeps the client's key, so it cannot be combined with --csr");
     }
-    Path existing = Clients.folder(cluster, name);
-    List<String> before =
-        renew && Files.isDirectory(existing) ? ClientCertificate.load(existing).roles() : List.of();
     ClientCertificate issued =
         renew ? Clients.renew(cluster, order) : Clients.enrol(cluster, order, request);
-    if (!issued.roles().containsAll(before)) {
-      spec.commandLine()
-          .getErr()
-          .printf(
-              "WARNING: its earlier certificate keeps the roles %s until it expires. To end that, revoke the client and make a new one.%n",
-              String.join(", ", before))
-          .flush();
-    }
     ClientId id = issued.id();
     UUID uuid = new UUID(id.high(), id.low());
     Instant end = issued.certificate().getNotAfter().toInstant();
