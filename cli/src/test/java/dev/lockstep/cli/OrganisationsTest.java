@@ -95,6 +95,66 @@ class OrganisationsTest extends GroupTest {
     group.refused("kv get @g/client-alice a --timeout 2");
   }
 
+  private void revokeAfterBackup() throws IOException {
+    group.init("--replicas 1");
+    group.edit("g/cluster.yaml", text -> text.replace("period: 10000", "period: 10"));
+    group.ok("up @g --service kv");
+    group.ok("client-cert @g alice --role writer");
+    for (int value = 0; value < 4; value++) {
+      group.ok("kv put @g/client-alice a " + value);
+    }
+    group.ok("backup @g/replica-0 @backup");
+    group.ok("client-revoke @g alice");
+  }
+
+  @Test
+  void aRestoreThatCannotKnowTheRevocationsMustBeToldToForgetThem() throws IOException {
+    revokeAfterBackup();
+    loseData(0);
+    group.delete("g/revoked-clients");
+    group.run("up @g --service kv --timeout 1"); // without its data, it knows no better
+    loseData(0);
+
+    assertThat(group.refused("restore @backup @g --forget-later-decisions"))
+        .contains("revoked-clients", "--forget-later-revocations");
+
+    restore("@backup", "--forget-later-revocations");
+    group.ok("kv put @g/client-alice a 1");
+  }
+
+  @Test
+  void aReplicaWritesItsRevocationsAgainAtItsStopAndItsStart() throws IOException {
+    revokeAfterBackup();
+    group.delete("g/revoked-clients");
+    group.ok("down @g");
+    assertThat(group.path("g/revoked-clients")).content().contains("revoked by lockstep");
+
+    group.delete("g/revoked-clients");
+    group.ok("up @g");
+    assertThat(group.path("g/revoked-clients")).content().contains("revoked by lockstep");
+
+    loseData(0);
+    restore("@backup", "");
+    group.delete("g/revoked-clients");
+    group.refused("kv put @g/client-alice a 1 --timeout 2");
+  }
+
+  @Test
+  void aStartThatReplaysNothingKnowsTheRevocationsOfItsCheckpoint() throws IOException {
+    revokeAfterBackup();
+    for (int value = 0; value < 4; value++) {
+      group.ok("kv put @g a " + value);
+    }
+    long checkpoint = group.json("backup @g/replica-0 @later").required("checkpoint").asLong();
+    loseData(0);
+    group.ok("restore @later @g --forget-later-decisions --accept-unvouched --until " + checkpoint);
+    group.delete("g/revoked-clients");
+
+    group.ok("up @g");
+
+    assertThat(group.path("g/revoked-clients")).content().contains("revoked by lockstep");
+  }
+
   @Test
   void aRenewalTakesNoRoleThatTheEarlierCertificateWouldKeep() throws IOException {
     startOne("");

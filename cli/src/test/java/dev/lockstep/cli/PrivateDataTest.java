@@ -28,7 +28,7 @@ import picocli.CommandLine;
 @DisabledOnOs(OS.WINDOWS)
 class PrivateDataTest extends GroupTest {
   private static final String PUBLIC =
-      "(cluster|sql|fabric)\\.yaml|views|genesis(/.*)?|nodes(/.*)?";
+      "(cluster|sql|fabric)\\.yaml|views|revoked-clients|genesis(/.*)?|nodes(/.*)?";
 
   /** Every command that founds a group. */
   static List<String> founders() {

@@ -126,12 +126,14 @@ public final class RevokedClients {
   }
 
   /**
-   * Adds a line for each of these that the file lacks, so that a restore here finds them.
+   * Adds a line for each of these that the file lacks, so that a restore here finds them. Makes the
+   * file also if there are none, because a restore takes a missing one for lost.
    *
    * @param ordered the identities that organisations have revoked, with a remark on each
    */
   public void keep(Map<ClientId, String> ordered) throws IOException {
-    if (fileOrNull != null && !revoked.containsAll(ordered.keySet())) {
+    if (fileOrNull != null
+        && !(Files.exists(fileOrNull) && revoked.containsAll(ordered.keySet()))) {
       add(fileOrNull, ordered);
       refresh();
     }
@@ -145,7 +147,7 @@ public final class RevokedClients {
             .filter(each -> !known.contains(each.getKey()))
             .map(each -> each.getKey() + "  # " + each.getValue() + "\n")
             .collect(Collectors.joining());
-    if (!lines.isEmpty()) {
+    if (!lines.isEmpty() || !Files.exists(file)) {
       boolean isOpenLine = Files.exists(file) && !("\n" + Files.readString(file)).endsWith("\n");
       Files.writeString(
           file,

@@ -71,6 +71,7 @@ public final class ReplicaServer {
 
   private volatile Supplier<List<Condition>> ofTheMachine = List::of;
   private volatile @Nullable ClientListener clients;
+  private volatile @Nullable Upkeep upkeep;
   private @Nullable InetSocketAddress peerAddress;
   private @Nullable InetSocketAddress clientAddress;
   private @Nullable AdminServer admin;
@@ -200,7 +201,8 @@ public final class ReplicaServer {
   }
 
   private void watch(ClientListener listener) {
-    new Upkeep(
+    Upkeep looks =
+        new Upkeep(
             self,
             given.cluster,
             given.settings,
@@ -209,8 +211,9 @@ public final class ReplicaServer {
             parts.executor()::revocations,
             listener,
             status(),
-            parts.reader())
-        .begin(threads.protocolLoop());
+            parts.reader());
+    looks.begin(threads.protocolLoop(), started());
+    upkeep = looks;
     ReplicaWatch watch =
         new ReplicaWatch(given, parts.storedOrNull(), parts.space(), status(), metrics.registry());
     watch.begin(threads.protocolLoop(), parts.reader());
@@ -336,6 +339,10 @@ public final class ReplicaServer {
     }
     parts.ending("connections", links::close);
     parts.endWork();
+    Upkeep looks = upkeep;
+    if (looks != null) {
+      parts.ending("revocations", looks::keepRevocations);
+    }
     given.hosts.forEach(host -> parts.ending("background tasks", host::stop));
     parts.closeFiles(() -> given.hosts.forEach(ReplicaHost::release));
     parts.ending("threads", () -> threads.end(2));

@@ -539,6 +539,7 @@ public final class ServiceExecutor {
   private void begin(Restore restore) {
     try {
       restoreHostPart(HostPart.in(restore.checkpoint().manifest().head()));
+      guard.onVerified(); // no delivery may follow for a long time
       StartCheckpoint.load(restore.checkpoint(), state, clock);
       startAfter(restore.checkpoint().manifest().instance(), restore.timeMicros());
       restore.done().complete(null);

@@ -4,6 +4,7 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.network.ClientListener;
 import dev.lockstep.network.NetworkLimits;
+import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ReplicaStatus;
 import dev.lockstep.replica.access.Revocations;
@@ -36,8 +37,11 @@ public final class Upkeep {
   private final StatusReport status;
   private final Executor reader;
 
-  /** Those that were written to the file last. */
-  private Revocations kept = Revocations.NONE;
+  /** False from a start without its votes until it has recovered. */
+  private volatile boolean knowsHistory;
+
+  /** Whether the last attempt to write the revocations failed, and was logged. */
+  private volatile boolean cannotKeep;
 
   /** How often in a row too many replicas were seen without their votes. */
   private int lost;
@@ -69,8 +73,10 @@ public final class Upkeep {
     this.reader = reader;
   }
 
-  public void begin(ScheduledExecutorService timer) {
+  public void begin(ScheduledExecutorService timer, StartState.Kind started) {
     space.look();
+    knowsHistory = started != StartState.Kind.LOST;
+    keepRevocations();
     timer.scheduleAtFixedRate(
         () -> reader.execute(this::look), PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
     if (settings.data().isPresent()) { // else one of many in a process, for tests
@@ -97,23 +103,29 @@ public final class Upkeep {
           self,
           e.getMessage());
     }
-    Revocations now = ordered.get();
-    network.refuse(now);
+    network.refuse(ordered.get());
     clients.endRevoked();
-    if (!now.equals(kept)) {
-      kept = now;
-      keep(now);
-    }
+    knowsHistory = knowsHistory || status.ask().state() == ReplicaStatus.State.RUNNING;
+    keepRevocations();
   }
 
-  private void keep(Revocations revoked) {
+  /** Notes the organisations' revocations for a restore. Call it once more when work has ended. */
+  public void keepRevocations() {
+    Revocations now = ordered.get();
+    if (!knowsHistory && now.equals(Revocations.NONE)) {
+      return; // an empty file would tell a restore that nobody is revoked
+    }
     try {
-      settings.revoked().keep(revoked.describe());
+      settings.revoked().keep(now.describe());
+      cannotKeep = false;
     } catch (IOException e) {
-      LOG.warn(
-          "replica {}: revoked-clients is not updated, and a restore here would miss revocations: {}",
-          self,
-          e.toString());
+      if (!cannotKeep) {
+        LOG.warn(
+            "replica {}: revoked-clients is not updated, and a restore here would miss revocations: {}",
+            self,
+            e.toString());
+      }
+      cannotKeep = true;
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.lockstep.cli.backup;
 
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.Organisations;
 import dev.lockstep.config.RevokedClients;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.message.ClientId;
@@ -11,6 +12,8 @@ import dev.lockstep.replica.access.Revocations;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -32,6 +35,16 @@ record LaterRevocations(List<ClientId> carried, int left) {
 
   /** A restore takes at most this part of those that are free, so the policy can still grow. */
   private static final int PART = 4;
+
+  /** Each replica keeps the file, so a folder without it cannot tell whom organisations revoked. */
+  static void requireKnown(ClusterDirectory target, View today) throws IOException {
+    Path file = target.path().resolve(RevokedClients.FILE);
+    if (Organisations.areIn(today) && !Files.exists(file)) {
+      throw new IOException(
+          "nothing was restored: without %s, clients that were revoked after the backup would get their rights back. Copy that file from the machine of a replica that ran until the end, or start and stop a replica that has its data. If all are lost, give --forget-later-revocations, and name the clients that you know of with --revoke"
+              .formatted(file));
+    }
+  }
 
   /** The organisations take turns, so that one with many cannot push out those of another. */
   static LaterRevocations find(ClusterDirectory target, Backup backup, View today)

@@ -99,6 +99,12 @@ public final class RestoreCommand implements Callable<Integer> {
           "After a lost quorum: keep the writes for which only this backup has a vote. It is the restored one, or one of --survivors. If its replica was faulty, it may have made them up. Give it on every machine.")
   private List<Path> trusted = new ArrayList<>();
 
+  @Option(
+      names = "--forget-later-revocations",
+      description =
+          "Restore although DIR/revoked-clients is lost. Clients that their organisations have revoked since the backup get their rights back, unless --revoke names them.")
+  private boolean forgetsRevocations;
+
   @Mixin private RestoreOptions changes;
 
   @Option(
@@ -143,6 +149,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 others,
                 acceptsUnvouched,
                 trusted,
+                forgetsRevocations,
                 acceptsLoss,
                 givenUp),
             spec.commandLine().getOut(),

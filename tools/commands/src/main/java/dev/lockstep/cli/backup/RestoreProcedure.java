@@ -51,6 +51,7 @@ final class RestoreProcedure {
       List<Path> others,
       boolean acceptsUnvouched,
       List<Path> trusted,
+      boolean forgetsRevocations,
       boolean acceptsLoss,
       List<String> givenUp) {}
 
@@ -145,12 +146,10 @@ final class RestoreProcedure {
     sayDiscarded(saved, kept, !voted.equals(carried));
     sayPlan(plan, begins);
     extension.restoreWarnings().forEach(each -> out.println("WARNING: " + each));
-    if (!provenance.isVouched() && !choices.acceptsUnvouched()) {
-      out.flush();
-      throw new IOException(
-          "nothing was restored, because nobody vouches for "
-              + saved.path()
-              + "; check it with --compare-with, or give --accept-unvouched");
+    out.flush();
+    requireVouched(provenance, saved);
+    if (begins && !choices.forgetsRevocations()) {
+      LaterRevocations.requireKnown(target, today);
     }
     if (choices.isDryRun() || !choices.confirmed()) {
       sayData(here, plan, "would go");
@@ -223,6 +222,15 @@ final class RestoreProcedure {
   private static long lastCarriable(Backup saved, CarriedValues voted) {
     CarriedValues.Obstacle obstacle = voted.obstacle();
     return obstacle == null ? saved.instance() + voted.values().size() : obstacle.instance() - 1;
+  }
+
+  private void requireVouched(Provenance provenance, Backup saved) throws IOException {
+    if (!provenance.isVouched() && !choices.acceptsUnvouched()) {
+      throw new IOException(
+          "nothing was restored, because nobody vouches for "
+              + saved.path()
+              + "; check it with --compare-with, or give --accept-unvouched");
+    }
   }
 
   private static void requireNoObstacle(CarriedValues carried) throws IOException {
