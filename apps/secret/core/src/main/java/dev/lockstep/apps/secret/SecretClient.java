@@ -246,12 +246,14 @@ public final class SecretClient {
 
   /** Takes all rights from a client. It still knows what it has read. */
   public void revoke(String name, UUID client) {
-    SecretInfo now = describe(name);
-    if (client.equals(proxy.id())
-        && now.owners().contains(client)
-        && !now.with(now.owners().stream().filter(each -> !each.equals(client)).toList(), List.of())
-            .hasOwnerOutside(proxy.view().revokedIdentities())) {
-      throw new SecretException(name, Reason.LAST_OWNER);
+    if (client.equals(proxy.id())) {
+      SecretInfo now = describe(name);
+      if (now.owners().contains(client)
+          && !now.with(
+                  now.owners().stream().filter(each -> !each.equals(client)).toList(), List.of())
+              .hasOwnerOutside(proxy.view().revokedIdentities())) {
+        throw new SecretException(name, Reason.LAST_OWNER);
+      }
     }
     call(name, command(Operation.REVOKE, name).client(client), true, reply -> true);
   }
