@@ -5,8 +5,10 @@ import dev.lockstep.cli.ClientFolders;
 import dev.lockstep.cli.growth.Rig;
 import dev.lockstep.cli.growth.Scenario;
 import dev.lockstep.client.GroupManager;
+import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -14,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -75,10 +78,20 @@ public final class Growth {
             ClientFolders.open(group).cluster(),
             rig.proxy(),
             List.of(ManagerKey.load(group.resolve("manager/key.pem"))));
+    ServiceProxy proxy = rig.proxy();
     for (int i = 1; i <= VIEW_CHANGES; i++) {
       byte[] client = new byte[16];
       Arrays.fill(client, (byte) i);
-      manager.change(change -> change.withRevoked(new Bytes(client)), PATIENCE_SECONDS);
+      FutureTask<View> next =
+          new FutureTask<>(() ->
+              manager.change(change -> change.withRevoked(new Bytes(client)), PATIENCE_SECONDS));
+      Thread.ofVirtual().start(next);
+      // A view begins some instances later, for which an idle group would take a second.
+      while (!next.isDone()) {
+        proxy.invokeOrderedAsync(new byte[0]).exceptionally(refused -> new byte[0]).join();
+        Thread.sleep(2);
+      }
+      next.get();
     }
     rig.down();
     rig.lockstep("up g");

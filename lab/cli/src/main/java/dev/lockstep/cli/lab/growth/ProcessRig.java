@@ -34,6 +34,9 @@ final class ProcessRig implements Rig, AutoCloseable {
   /** An item's figure is the least of so many rounds, of which the first ones warm it up. */
   private static final int ROUNDS = 3;
 
+  private static final Duration QUIET_LOOK = Duration.ofMillis(50);
+  private static final int QUIET_LOOKS = 200;
+
   private static final int DELAYS = 15;
   private static final long IDLE_MILLIS = 30;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -165,6 +168,7 @@ final class ProcessRig implements Rig, AutoCloseable {
   private void measure(String item, Via via, Step prepare, Callable<Integer> round)
       throws Exception {
     progress.accept(item);
+    awaitQuiet();
     double least = Double.MAX_VALUE;
     for (int i = 0; i < (via == Via.COMMAND ? 1 : ROUNDS); i++) {
       prepare.run();
@@ -173,6 +177,17 @@ final class ProcessRig implements Rig, AutoCloseable {
       least = Math.min(least, usage(via).nanosSince(before) / 1e3 / count);
     }
     add(item, via, false, least);
+  }
+
+  /** Compactions and checkpoints that an earlier item has caused must not count for the next. */
+  private void awaitQuiet() throws IOException, InterruptedException {
+    for (int i = 0; i < QUIET_LOOKS; i++) {
+      Usage before = new Usage(programs.servers());
+      Thread.sleep(QUIET_LOOK);
+      if (new Usage(programs.servers()).nanosSince(before) < QUIET_LOOK.toNanos() / 4) {
+        return;
+      }
+    }
   }
 
   @Override
