@@ -68,7 +68,7 @@ final class WorkspaceRequest {
   /**
    * Null if it has to be carried out again.
    *
-   * @param version see {@link WorkspaceStatement}
+   * @param version see {@link StatementRun}
    */
   @Nullable Reply carryOut(long version) throws SQLException {
     return ScopedValue.where(Database.ASKER, this::ask).call(() -> answer(version));
@@ -135,7 +135,8 @@ final class WorkspaceRequest {
       if (request.header().isAlone() && !request.header().isPinned()) {
         workspace.undoAll(); // with the snapshot of an earlier run
       }
-      Reply reply = new WorkspaceStatement(host, workspace, task, version).run();
+      Reply reply =
+          new WorkspaceStatement(new StatementRun(host, workspace, task, version)).execute();
       if (reply == null
           || run.turn() != Turn.CONFIRM
           || runs == SKIPPING_RUNS_MAX
