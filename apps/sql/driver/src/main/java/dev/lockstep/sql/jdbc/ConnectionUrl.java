@@ -83,7 +83,7 @@ record ConnectionUrl(
     more.stringPropertyNames().forEach(name -> properties.put(name, more.getProperty(name)));
     String place = question < 0 ? rest : rest.substring(0, question);
     boolean named = place.startsWith("@");
-    if ("false".equals(properties.get(TRANSACTIONAL_DDL))) {
+    if (!properties.getOrDefault(TRANSACTIONAL_DDL, "true").equals("true")) {
       throw bad("DDL is always part of its transaction; remove " + TRANSACTIONAL_DDL + ".");
     } else if (properties.containsKey(SCHEMA)) {
       properties.put("currentSchema", '"' + properties.get(SCHEMA).replace("\"", "\"\"") + '"');

@@ -67,8 +67,11 @@ class ConnectionUrlTest {
     refused("jdbc:lockstep:" + folder + "?schema", "not of the form name=value");
     refused("jdbc:lockstep:" + folder + "?timeoutMillis=0", "must be a positive number");
 
-    refused(
-        "jdbc:lockstep:" + folder + "?transactionalDdl=false", "always part of its transaction");
+    for (String value : new String[] {"false", "FALSE", "0"}) {
+      refused(
+          "jdbc:lockstep:" + folder + "?transactionalDdl=" + value,
+          "always part of its transaction");
+    }
   }
 
   @Test
