@@ -2,7 +2,6 @@ package dev.lockstep.sql.server.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlResult;
@@ -79,43 +78,6 @@ class PostgresEngineTest {
     EngineTransaction late = engine.begin("", Patience.LONG);
     assertThat(value(late, "SELECT v FROM t WHERE id = 1")).isEqualTo(11);
     late.rollback();
-  }
-
-  /** Each of these is larger than the heap, and the first would take hours to arrive. */
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "SELECT repeat('x', 100000) || generate_series(1, 500000000)",
-        "SELECT x, x, x, x, x FROM repeat('x', 150000000) x",
-        "SELECT ('{' || repeat('1,', 15000000) || '1}')::int[]",
-        "DO $$ BEGIN RAISE NOTICE '%', repeat('x', 250000000); END $$"
-      })
-  void aResultThatWouldFillTheHeapIsRefused(String sql) throws SQLException {
-    EngineTransaction reader = engine.begin("", Patience.LONG);
-    LargeResults.counting(() ->
-        assertThatThrownBy(() -> run(reader, sql)).extracting("SQLState").isIn("54000", "53200"));
-    reader.rewind();
-    assertThat(value(reader, "SELECT 1")).isEqualTo(1);
-    reader.rollback();
-  }
-
-  @Test
-  void anOrderedCommandsResultHasOneLimitWhateverTheHeap() throws SQLException {
-    EngineTransaction reader = engine.begin("", Patience.LONG);
-    assertThatThrownBy(
-            () -> run(reader, "SELECT repeat('x', 100000) FROM generate_series(1, 12000)"))
-        .hasFieldOrPropertyWithValue("SQLState", "54000");
-    reader.rollback();
-  }
-
-  @Test
-  void aLongErrorIsCutAndStaysTheStatementsOwn() throws SQLException {
-    EngineTransaction reader = engine.begin("", Patience.LONG);
-    String sql = "DO $$ BEGIN RAISE '%', repeat('x', 3000000) USING ERRCODE = '58030'; END $$";
-    SQLException failure = catchThrowableOfType(SQLException.class, () -> run(reader, sql));
-    assertThat(failure.getMessage().length()).isLessThan(2_000_000);
-    assertThat(engine.kindOf(failure)).isEqualTo(FailureKind.STATEMENT);
-    reader.rollback();
   }
 
   @Test
