@@ -448,12 +448,12 @@ final class Workspaces implements AutoCloseable {
   /** Ends statements that are to stop or must not wait, and transactions whose clients are gone. */
   private void tick() {
     long now = System.nanoTime();
+    makeWayForCheckpoint(now);
     List<WorkspaceTask> running = new ArrayList<>();
     synchronized (this) {
       for (Slot slot : List.copyOf(slots.values())) {
         if (now - (slot.owner == null ? slot.madeNanos + UNUSED_NANOS : slot.owner.expiryNanos())
-                > 0
-            || (host.copies().get() > 0 && slot.workspace.definingNanos(now) > DEFINING_NANOS)) {
+            > 0) {
           expire(slot);
         }
         if (slot.running != null) {
@@ -473,6 +473,15 @@ final class Workspaces implements AutoCloseable {
       LOG.debug("replica {} cannot tell which statements wait for locks", self, e);
     }
     running.forEach(WorkspaceTask::cancelIfStopped);
+  }
+
+  /** Ends the transactions whose definitions may have held a checkpoint up for too long. */
+  synchronized void makeWayForCheckpoint(long nowNanos) {
+    if (host.copies().get() > 0) {
+      slots.values().stream()
+          .filter(slot -> slot.workspace.definingNanos(nowNanos) > DEFINING_NANOS)
+          .forEach(this::expire);
+    }
   }
 
   /** Ends a transaction although its client has not asked for that. */

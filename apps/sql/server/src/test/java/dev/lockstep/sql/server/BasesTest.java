@@ -1,6 +1,7 @@
 package dev.lockstep.sql.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.sql.message.SqlReply;
@@ -8,6 +9,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +45,31 @@ class BasesTest {
       }
 
       assertThat(drop.get()).isInstanceOf(SqlReply.Committed.class);
+    }
+  }
+
+  @Test
+  @Timeout(60)
+  void aDefinitionHoldsACheckpointUpForFiveMinutes() throws Exception {
+    try (LoneReplica replica = LoneReplica.start(null)) {
+      replica.run("CREATE TABLE t (id INT PRIMARY KEY)");
+      replica.committee.lead("ALTER TABLE t ADD n INT", 1 << 20);
+      Workspaces workspaces = replica.service.speculation().workspaces();
+      long now = System.nanoTime();
+      workspaces.makeWayForCheckpoint(now + TimeUnit.HOURS.toNanos(1)); // there is none yet
+
+      FutureTask<byte[]> checkpoint = new FutureTask<>(replica::checkpoint);
+      new Thread(checkpoint).start();
+      while (!checkpoint.isDone() && replica.engine.control().workspaces().blocked().isEmpty()) {
+        Thread.sleep(5);
+      }
+      workspaces.makeWayForCheckpoint(now + TimeUnit.SECONDS.toNanos(290));
+      assertThatThrownBy(() -> checkpoint.get(200, TimeUnit.MILLISECONDS))
+          .isInstanceOf(TimeoutException.class);
+
+      workspaces.makeWayForCheckpoint(now + TimeUnit.SECONDS.toNanos(301));
+      assertThat(checkpoint.get(10, TimeUnit.SECONDS)).isNotEmpty();
+      assertThat(replica.run("ALTER TABLE t ADD n INT")).isInstanceOf(SqlReply.Result.class);
     }
   }
 
