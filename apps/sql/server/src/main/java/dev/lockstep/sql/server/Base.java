@@ -48,7 +48,7 @@ final class Base {
    */
   record Executed(Entry entry, long outcome, int skipped) {}
 
-  private final byte[] head;
+  private final List<byte[]> head;
   private final EngineTransaction transaction;
   private final List<TableInfo> tables;
 
@@ -67,7 +67,7 @@ final class Base {
    * @param head with the encoded state
    * @param transaction whose snapshot it is
    */
-  Base(byte[] head, EngineTransaction transaction, List<TableInfo> tables) {
+  Base(List<byte[]> head, EngineTransaction transaction, List<TableInfo> tables) {
     this.head = head;
     this.transaction = transaction;
     this.tables = tables;
@@ -112,8 +112,10 @@ final class Base {
       public void writeTo(OutputStream to) throws IOException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to, 1 << 16));
         out.writeInt(FORMAT);
-        out.writeInt(head.length);
-        out.write(head);
+        out.writeInt(CommitParts.lengthOf(head));
+        for (byte[] piece : head) {
+          out.write(piece);
+        }
         try {
           // One at a time: they share the connection.
           synchronized (transaction) {

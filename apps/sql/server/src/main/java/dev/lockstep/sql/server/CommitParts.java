@@ -6,7 +6,8 @@ import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.services.command.Status;
 import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.SqlCommand;
-import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +28,11 @@ final class CommitParts {
   private static final int COMMITS_MAX = 64;
   static final long SILENCE_MICROS = 30_000_000;
 
-  private record Partial(int total, long heardMicros, ByteArrayOutputStream bytes) {}
+  /** Smaller parts are joined, so that a list of them takes little more than their bytes. */
+  private static final int PIECE_BYTES_MIN = 1 << 16;
+
+  /** Its pieces never change, so a {@link Base} needs no copy of them. */
+  private record Partial(int total, long heardMicros, List<byte[]> pieces) {}
 
   private final Map<TransactionKey, Partial> partial = new LinkedHashMap<>();
 
@@ -48,17 +53,30 @@ final class CommitParts {
       throw new RefusedException(
           Status.MALFORMED, "A part does not fit its commit, or that is too large.");
     }
-    ByteArrayOutputStream bytes =
-        earlier == null || part.offset() == 0 ? new ByteArrayOutputStream() : earlier.bytes;
-    if (bytes.size() != part.offset() || !hasRoom(client, part.total())) {
+    List<byte[]> pieces =
+        earlier == null || part.offset() == 0 ? new ArrayList<>() : earlier.pieces;
+    if (lengthOf(pieces) != part.offset() || !hasRoom(client, part.total())) {
       return null;
     }
-    bytes.writeBytes(part.bytes());
+    pieces.add(
+        !pieces.isEmpty() && pieces.getLast().length < PIECE_BYTES_MIN
+            ? joined(List.of(pieces.removeLast(), part.bytes()))
+            : part.bytes());
     if (end == part.total()) {
-      return bytes.toByteArray();
+      return joined(pieces);
     }
-    partial.put(key, new Partial(part.total(), nowMicros, bytes));
+    partial.put(key, new Partial(part.total(), nowMicros, pieces));
     return new byte[0];
+  }
+
+  static int lengthOf(List<byte[]> pieces) {
+    return pieces.stream().mapToInt(piece -> piece.length).sum();
+  }
+
+  static byte[] joined(List<byte[]> pieces) {
+    ByteBuffer all = ByteBuffer.allocate(lengthOf(pieces));
+    pieces.forEach(all::put);
+    return all.array();
   }
 
   /** Whether the commit of a part awaits more. */
@@ -88,21 +106,29 @@ final class CommitParts {
     partial.values().removeIf(each -> Math.abs(nowMicros - each.heardMicros) > SILENCE_MICROS);
   }
 
-  void write(ByteWriter out) {
-    out.i32(partial.size());
-    partial.forEach((key, each) ->
-        out.client(key.client())
-            .i64(key.number())
-            .i32(each.total)
-            .i64(each.heardMicros)
-            .bytes(each.bytes.toByteArray()));
+  /** In pieces that follow each other. */
+  List<byte[]> encode() {
+    List<byte[]> pieces = new ArrayList<>();
+    pieces.add(new ByteWriter().i32(partial.size()).toByteArray());
+    partial.forEach((key, each) -> {
+      pieces.add(
+          new ByteWriter()
+              .client(key.client())
+              .i64(key.number())
+              .i32(each.total)
+              .i64(each.heardMicros)
+              .i32(lengthOf(each.pieces))
+              .toByteArray());
+      pieces.addAll(each.pieces);
+    });
+    return pieces;
   }
 
   void read(ByteReader in) throws RefusedException {
     for (int i = in.count(5 * Long.BYTES); i > 0; i--) {
       TransactionKey key = new TransactionKey(in.client(), in.i64());
-      Partial each = new Partial(in.i32(), in.i64(), new ByteArrayOutputStream());
-      each.bytes.writeBytes(in.bytes(COMMIT_BYTES_MAX));
+      Partial each = new Partial(in.i32(), in.i64(), new ArrayList<>());
+      each.pieces.add(in.bytes(COMMIT_BYTES_MAX));
       partial.put(key, each);
     }
   }

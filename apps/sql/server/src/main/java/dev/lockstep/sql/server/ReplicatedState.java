@@ -139,7 +139,8 @@ final class ReplicatedState {
     return Collections.unmodifiableList(definitions);
   }
 
-  byte[] encode() {
+  /** In pieces that follow each other. */
+  List<byte[]> encode() {
     ByteWriter out = new ByteWriter();
     members.write(out);
     out.i64(version).i64(commands).i64(changedMicros).bytes(locale).flag(hasPostgresDefaults);
@@ -160,9 +161,9 @@ final class ReplicatedState {
     locks.write(out);
     locks.writeShared(out);
     history.write(out);
-    parts.write(out);
-
-    return out.toByteArray();
+    List<byte[]> pieces = parts.encode();
+    pieces.addFirst(out.toByteArray());
+    return pieces;
   }
 
   static ReplicatedState decode(byte[] encoded) throws RefusedException {

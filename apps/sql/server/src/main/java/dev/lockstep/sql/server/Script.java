@@ -40,11 +40,7 @@ record Script(Database database, List<StatementEffect> effects, PostgresApplier.
         clearing.run();
         return attempt(0);
       }
-    } catch (SQLException e) {
-      if (database.engine().isLockTableFull(e)) {
-        return new SqlReply.Failed(
-            TransactionRun.failureOf(database, e)); // on all replicas, since none has other locks
-      }
+    } catch (SQLException | RuntimeException | StackOverflowError e) {
       throw new DatabaseBroken("a definition or a large change failed", e);
     }
   }
@@ -67,7 +63,7 @@ record Script(Database database, List<StatementEffect> effects, PostgresApplier.
     } catch (RefusedSql e) {
       return new SqlReply.Failed(e.failure());
     } catch (SQLException e) {
-      if (database.engine().kindOf(e) != Engine.FailureKind.STATEMENT) {
+      if (!database.engine().isVerdict(e)) {
         throw e;
       }
       return new SqlReply.Failed(TransactionRun.failureOf(database, e));
@@ -76,8 +72,6 @@ record Script(Database database, List<StatementEffect> effects, PostgresApplier.
         throw failure;
       }
       throw e;
-    } catch (RuntimeException | StackOverflowError e) {
-      return new SqlReply.Failed(TransactionRun.stumbled(e));
     } finally {
       if (!isCommitted) {
         outer.rollback();

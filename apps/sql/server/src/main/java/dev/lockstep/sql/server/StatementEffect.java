@@ -5,6 +5,7 @@ import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.Notification;
+import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.engine.RowChanges;
 import dev.lockstep.sql.server.engine.RowLock;
 import java.util.ArrayList;
@@ -41,6 +42,15 @@ record StatementEffect(
     @Nullable LoggedStatement statement) {
   private static final int NAME_BYTES_MAX = 4096;
 
+  /** As parts, joined, cut into effects, and decoded. */
+  private static final int COPIES = 4;
+
+  /** What a row, a lock, a statement or a value takes in the heap beside its bytes. */
+  private static final int ITEM_BYTES = 200;
+
+  /** An empty effect takes as much as so many of those. */
+  private static final int EFFECT_ITEMS = 5;
+
   /** The tables that it has written or locked. */
   Set<String> usedTables() {
     Set<String> used = new HashSet<>(tables);
@@ -55,6 +65,17 @@ record StatementEffect(
   /** Whether every replica executes its statement at the commit. */
   boolean isExecuted() {
     return logs(LoggedStatement.Kind.DEFINITION) || logs(LoggedStatement.Kind.CHANGE);
+  }
+
+  /** A bound on the heap that a replica needs to commit it, if it is encoded in so many bytes. */
+  long heapBytes(int bytes) {
+    long items = EFFECT_ITEMS + changes.size() + changes.locks().size() + notifications.size();
+    if (statement != null) {
+      for (SqlStatement each : statement.step().statements()) {
+        items += 1 + each.parameters().size();
+      }
+    }
+    return (long) COPIES * bytes + ITEM_BYTES * items;
   }
 
   byte[] encode() {

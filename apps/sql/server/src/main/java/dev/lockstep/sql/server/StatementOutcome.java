@@ -9,6 +9,7 @@ import dev.lockstep.sql.message.SequenceMove;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.StepResult;
+import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.Trait;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /** Makes the effect and the reply of a statement that the engine has executed. */
 @NullMarked
 final class StatementOutcome {
+  /** No replica can refuse a commit for want of memory, so the members do that before. */
+  private static final long COMMIT_HEAP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 2;
+
   private final StatementRun run;
   private final SteadyTables steady;
   private final StatementSequences sequences;
@@ -119,7 +123,15 @@ final class StatementOutcome {
       run.workspace.undoStatement();
       return tooLarge(engine);
     }
-    run.workspace.add(encoded, after.with(rows.sequences()), false);
+    long heapBytes = effect.heapBytes(encoded.length);
+    if (run.workspace.heapBytes() + heapBytes > COMMIT_HEAP_BYTES_MAX) {
+      throw Refusals.of(
+          SqlFailure.OUT_OF_MEMORY,
+          "the transaction would take more than half of a replica's heap at its commit; do it in parts, or give all replicas more (-Xmx)");
+    } else if (after.isChanged() || effect.isExecuted()) {
+      engine.requireRoomForLocks();
+    }
+    run.workspace.add(encoded, heapBytes, after.with(rows.sequences()), false);
     return run.reply(new StepResult.Wrote(result, encoded), notes);
   }
 

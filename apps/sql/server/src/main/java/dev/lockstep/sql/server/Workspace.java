@@ -24,7 +24,12 @@ import org.jspecify.annotations.Nullable;
 final class Workspace {
   /** The transaction after one more effect. */
   @SuppressWarnings("ArrayRecordComponent")
-  private record Link(byte[] digest, WorkspaceSchema schema) {}
+  private record Link(byte[] digest, long heapBytes) {}
+
+  /**
+   * One of the engine's, with the count of the effects before it and the schema that they leave.
+   */
+  private record Savepoint(int count, WorkspaceSchema schema) {}
 
   /** Each depth makes another text of a statement for the engine to prepare. */
   private static final int DEPTH_AHEAD_MAX = 8;
@@ -33,8 +38,9 @@ final class Workspace {
   private final WorkspaceHost host;
   private final List<Link> chain = new ArrayList<>();
 
-  /** For each savepoint in the engine, how many effects came before it. */
-  private final List<Integer> savepoints = new ArrayList<>();
+  private final List<Savepoint> savepoints = new ArrayList<>();
+  private final WorkspaceSchema committed;
+  private WorkspaceSchema schema;
 
   private volatile @Nullable PostgresWorkspace engine;
   private long snapshot = Header.NO_SNAPSHOT;
@@ -54,7 +60,9 @@ final class Workspace {
 
   Workspace(Database database, WorkspaceHost host) {
     engines = database.workspaces();
-    chain.add(new Link(Certificate.start(), WorkspaceSchema.of(database)));
+    committed = WorkspaceSchema.of(database);
+    schema = committed;
+    chain.add(new Link(Certificate.start(), 0));
     this.host = host;
   }
 
@@ -82,7 +90,12 @@ final class Workspace {
   }
 
   WorkspaceSchema schema() {
-    return chain.getLast().schema;
+    return schema;
+  }
+
+  /** The sum of {@link StatementEffect#heapBytes}. */
+  long heapBytes() {
+    return chain.getLast().heapBytes;
   }
 
   /** For how long its effects have included a definition. Any thread. */
@@ -164,7 +177,7 @@ final class Workspace {
       undoAll();
       return true;
     }
-    int depth = savepoints.indexOf(count);
+    int depth = savepoints.stream().map(Savepoint::count).toList().indexOf(count);
     if (depth >= 0) {
       savepoints.subList(depth + 1, savepoints.size()).clear();
       undoStatement();
@@ -177,16 +190,16 @@ final class Workspace {
    *
    * @param wanted the counts at which earlier savepoints are kept
    */
-  PostgresWorkspace begin(String schema, boolean readsCommitted, List<Integer> wanted)
+  PostgresWorkspace begin(String path, boolean readsCommitted, List<Integer> wanted)
       throws SQLException {
-    PostgresWorkspace open = engine == null ? engines.open(schema, readsCommitted) : engine;
+    PostgresWorkspace open = engine == null ? engines.open(path, readsCommitted) : engine;
     engine = open;
-    if (savepoints.contains(count())) {
+    if (!savepoints.isEmpty() && savepoints.getLast().count == count()) {
       return open;
     }
     Set<Integer> kept = new HashSet<>(wanted);
     int depth = savepoints.size();
-    while (depth > 0 && !kept.contains(savepoints.get(depth - 1))) {
+    while (depth > 0 && !kept.contains(savepoints.get(depth - 1).count)) {
       depth--;
     }
     if (depth < savepoints.size()) {
@@ -194,7 +207,7 @@ final class Workspace {
       savepoints.subList(depth, savepoints.size()).clear();
     }
     open.savepoint(savepoints.size());
-    savepoints.add(count());
+    savepoints.add(new Savepoint(count(), schema));
     return open;
   }
 
@@ -210,24 +223,26 @@ final class Workspace {
   }
 
   void onSavepointAhead() {
-    savepoints.add(count());
+    savepoints.add(new Savepoint(count(), schema));
   }
 
   /** Returns to the last savepoint. */
   void undoStatement() throws SQLException {
     int depth = savepoints.size() - 1;
     Objects.requireNonNull(engine).rollBackTo(depth);
-    chain.subList(savepoints.get(depth) + 1, chain.size()).clear();
+    chain.subList(savepoints.getLast().count + 1, chain.size()).clear();
+    schema = savepoints.getLast().schema;
     definingSinceNanos = schema().isChanged() ? definingSinceNanos : null;
   }
 
   /** Adds the effect of the statement that was just run, or whose rows were written. */
-  void add(byte[] effect, WorkspaceSchema schema, boolean wasRestored) {
+  void add(byte[] effect, long heapBytes, WorkspaceSchema after, boolean wasRestored) {
+    schema = after;
     if (schema.isChanged() && definingSinceNanos == null) {
       definingSinceNanos = System.nanoTime();
     }
     tenure = count() == 0 ? host.tenure() : tenure;
-    chain.add(new Link(Certificate.link(digest(), effect), schema));
+    chain.add(new Link(Certificate.link(digest(), effect), heapBytes() + heapBytes));
     lacksLocks |= wasRestored;
   }
 
@@ -275,6 +290,7 @@ final class Workspace {
   private void forget() {
     chain.subList(1, chain.size()).clear();
     savepoints.clear();
+    schema = committed;
     definingSinceNanos = null;
     lacksLocks = false;
   }

@@ -192,7 +192,8 @@ final class WorkspaceRequest {
           workspace.undoStatement();
           return State.GONE;
         }
-        workspace.add(certificate.effects().get(i), schema, true);
+        byte[] effect = certificate.effects().get(i);
+        workspace.add(effect, effects.get(i).heapBytes(effect.length), schema, true);
       }
       return State.DONE;
     } catch (SQLException | RefusedSql | Database.Disturbed e) {

@@ -28,7 +28,7 @@ class AdvisoryLeasesTest {
     assertThat(ask(ALICE, Action.TAKE, 1, 0)).isEqualTo(DONE);
     assertThat(ask(BOB, Action.GIVE_UP, 1, 0)).isEqualTo(NOT_HELD);
     assertThat(ask(ALICE, Action.KEEP, 1, 10)).isEqualTo(DONE);
-    state = ReplicatedState.decode(state.encode());
+    state = ReplicatedState.decode(CommitParts.joined(state.encode()));
     assertThat(ask(BOB, Action.TAKE, 1, LEASE_MICROS + 10)).isEqualTo(NOT_HELD);
     assertThat(ask(BOB, Action.TAKE, 1, LEASE_MICROS + 11)).isEqualTo(DONE);
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.services.command.ByteReader;
-import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.SqlCommand;
 import java.util.List;
@@ -26,10 +25,8 @@ class CommitPartsTest {
   @Test
   void partsOutlastACheckpoint() throws RefusedException {
     assertThat(parts.add(CLIENT, part(1, 0, 2), 0)).isEmpty();
-    ByteWriter out = new ByteWriter();
-    parts.write(out);
     CommitParts loaded = new CommitParts();
-    loaded.read(new ByteReader(out.toByteArray()));
+    loaded.read(new ByteReader(CommitParts.joined(parts.encode())));
 
     assertThat(loaded.add(OTHER, part(1, 1, 2), 0)).isNull();
     assertThat(loaded.add(CLIENT, part(1, 1, 2), 0)).containsExactly(0, 1);

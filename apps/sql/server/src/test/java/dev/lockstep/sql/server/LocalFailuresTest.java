@@ -10,8 +10,10 @@ import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.Engine.FailureKind;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +33,9 @@ class LocalFailuresTest {
   /** What the engine says of every failure. */
   private FailureKind kind = FailureKind.STATEMENT;
 
+  /** What happens when the catalogue is read next. */
+  private final AtomicReference<Runnable> once = new AtomicReference<>();
+
   @BeforeEach
   void start() throws Exception {
     Engine engine =
@@ -42,6 +47,11 @@ class LocalFailuresTest {
                   try {
                     return switch (method.getName()) {
                       case "kindOf" -> kind;
+                      case "isVerdict" -> kind == FailureKind.STATEMENT;
+                      case "schemas" -> {
+                        Optional.ofNullable(once.getAndSet(null)).ifPresent(Runnable::run);
+                        yield postgres.schemas();
+                      }
 
                       default -> method.invoke(postgres, arguments);
                     };
@@ -83,6 +93,14 @@ class LocalFailuresTest {
     }
     assertThat(replica.stops).singleElement().asString().contains("internal error", "a bug");
     assertThat(replica.run("SELECT 1")).isInstanceOf(SqlReply.Broken.class);
+  }
+
+  @Test
+  void anErrorOfTheReplicaInADefinitionGivesNoVerdict() throws Exception {
+    once.set(() -> {
+      throw new StackOverflowError();
+    });
+    assertThat(replica.define("create index on t (id)")).isInstanceOf(SqlReply.Broken.class);
   }
 
   @ParameterizedTest

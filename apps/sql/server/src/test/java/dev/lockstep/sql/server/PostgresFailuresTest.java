@@ -9,6 +9,7 @@ import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.engine.Engine.FailureKind;
 import dev.lockstep.sql.server.engine.PostgresServer;
+import dev.lockstep.sql.server.engine.RestartedServer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -17,6 +18,8 @@ import java.sql.Statement;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -85,29 +88,61 @@ class PostgresFailuresTest {
     assertThat(answer.get().result().failureOrNull().sqlState()).isEqualTo("57014");
   }
 
-  /** Any client can fill the lock table with DDL, and then all replicas fail alike. */
+  /** The other replicas may have larger tables, or fewer other sessions. */
   @Test
-  void aFullLockTableFailsTheDefinitionAlone() throws Exception {
-    StringBuilder columns = new StringBuilder("id int");
-    for (int i = 0; i < 200; i++) {
-      columns.append(", c").append(i).append(" int unique");
-    }
-    SqlReply reply;
-    try (Connection admin = DriverManager.getConnection(server.address());
+  void aFullLockTableGivesNoVerdict() throws Exception {
+    PostgresServer ownServer = LoneReplica.startPostgres(folder.resolve("full"));
+    try (LoneReplica own = LoneReplica.on(ownServer);
+        Connection admin = DriverManager.getConnection(ownServer.address());
         Statement statement = admin.createStatement()) {
       statement.execute(
           "do $$ declare n int := 0; begin loop n := n + 1; perform pg_advisory_lock(n); end loop;"
               + " exception when out_of_memory then"
               + " perform pg_advisory_unlock(i) from generate_series(1, 100) i; end $$");
-      reply = replica.define("create table wide (" + columns + ")");
-      statement.execute("select pg_advisory_unlock_all()");
+      assertThat(own.define(withIndexes(200))).isInstanceOf(SqlReply.Broken.class);
+      assertThat(own.stops).singleElement().asString().contains("max_locks_per_transaction");
     }
+  }
 
-    assertThat(reply)
-        .isInstanceOfSatisfying(
-            SqlReply.Failed.class,
-            failed -> assertThat(failed.failure().sqlState()).isEqualTo("53200"));
-    assertThat(replica.stops).isEmpty();
+  private static String withIndexes(int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> "c" + i + " int unique")
+        .collect(Collectors.joining(", ", "create table wide (", ")"));
+  }
+
+  /** Otherwise it might fit into the committee's lock tables, and at its commit into none. */
+  @Test
+  void aDefinitionLeavesRoomInTheLockTable() throws Exception {
+    try (LoneReplica own =
+        LoneReplica.on(
+            RestartedServer.with(
+                LoneReplica.startPostgres(folder.resolve("small")),
+                "max_connections = 20",
+                "max_locks_per_transaction = 10"))) {
+      assertThat(own.run(withIndexes(160)))
+          .isInstanceOfSatisfying(
+              SqlReply.Failed.class,
+              failed -> assertThat(failed.failure().message()).contains("150 objects"));
+      assertThat(own.run(withIndexes(60))).isInstanceOf(SqlReply.Result.class);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "alter database %s set max_stack_depth = 100",
+        "alter schema public owner to pg_monitor"
+      })
+  void aServerThatIsSetUpDifferentlyGivesNoVerdict(String difference) throws Exception {
+    PostgresServer ownServer = PostgresServer.scratch();
+    try (LoneReplica own = LoneReplica.on(ownServer);
+        Connection admin = DriverManager.getConnection(ownServer.address());
+        Statement statement = admin.createStatement()) {
+      statement.execute(difference.formatted(admin.getCatalog()));
+      assertThat(
+              own.define("create table public.t (n int check (n" + " + n".repeat(800) + " > 0))"))
+          .isInstanceOf(SqlReply.Broken.class);
+    }
   }
 
   /** The second is cancelled while it is probed for times such as 'now'. */

@@ -113,7 +113,7 @@ class TenureTest {
   private Workspace withEffect(WorkspaceHost host) throws SQLException {
     Workspace workspace = new Workspace(database(), host);
     workspace.begin("", true, List.of()).enter("", PostgresWorkspace.Context.waiting(0));
-    workspace.add(new byte[0], workspace.schema(), false);
+    workspace.add(new byte[0], 0, workspace.schema(), false);
     return workspace;
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
+import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.FileFilter;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work that no replica may refuse must finish on a table that is larger than the heap. */
 @Timeout(ReplicaJvm.TIMEOUT_SECONDS + 30)
@@ -70,6 +73,50 @@ class LargeTablesTest {
   void aTableWithoutAKeyIsCheckpointedAndLoaded() throws Exception {
     String options = "-Xmx192m" + COLLECTOR;
     ReplicaJvm.run(getClass(), folder, options, "400", "500000", "CREATE INDEX ON t (id)", RESTART);
+  }
+
+  /** A definition makes the replica write the rows again, as one outside the committee does. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "INSERT INTO t (id) SELECT x FROM generate_series(1, 20000) x",
+        "INSERT INTO t (s) SELECT lpad('', 100000) FROM generate_series(1, 20) x"
+      })
+  @Tag("slow")
+  void theLargestTransactionThatIsAcceptedIsCommitted(String insert) throws Exception {
+    ReplicaJvm.run(Largest.class, folder, "-Xmx192m" + COLLECTOR, insert);
+  }
+
+  /** Repeats a statement in one transaction until it is refused, and commits the others. */
+  static final class Largest {
+    private Largest() {}
+
+    static void main(String[] arguments) throws Exception {
+      try (LocalSqlCluster cluster =
+          LocalSqlCluster.builder()
+              .size(1, 0)
+              .engine(id -> engineIn(Path.of(arguments[0])))
+              .start()) {
+        SqlSession session =
+            cluster.newClient(new SqlClientSettings(300_000, 300_000, 16)).openSession();
+        session.setAutoCommit(false);
+        run(session, "CREATE TABLE t (n serial PRIMARY KEY, id int, s text)");
+        long rows = 0;
+        try {
+          while (true) {
+            session.setSavepoint("s");
+            rows += session.execute(SqlStatement.of(arguments[1])).updateCount();
+          }
+        } catch (SQLException e) {
+          assertThat(e.getMessage()).contains("do it in parts");
+          session.rollbackTo("s");
+        }
+        System.out.println("accepted rows: " + rows);
+        session.commit();
+        assertThat(value(session, "SELECT COUNT(*) FROM t")).isEqualTo(rows).isNotEqualTo(0L);
+        assertThat(cluster.endings()).isEmpty();
+      }
+    }
   }
 
   /** Takes a folder, the number of rows, the length of their texts, and the steps. */

@@ -36,9 +36,14 @@ public interface Engine extends AutoCloseable {
   FailureKind kindOf(SQLException failure);
 
   /** Whether a statement needs more locks than the engine's settings allow. */
-  default boolean isLockTableFull(SQLException failure) {
-    return false;
-  }
+  boolean isLockTableFull(SQLException failure);
+
+  /**
+   * Whether a statement that has succeeded on a replica fails in this way on all, if it fails on
+   * one. A client can bring about some other failures of the kind {@link FailureKind#STATEMENT},
+   * but so can one server's settings or state.
+   */
+  boolean isVerdict(SQLException failure);
 
   /**
    * Begins a transaction: its snapshot is that of this moment.

@@ -4,6 +4,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +78,7 @@ public final class PostgresApplier {
       connection.commit();
       return Outcome.COMMITTED;
     } catch (SQLException e) {
-      if (engine.kindOf(e) != Engine.FailureKind.STATEMENT) {
+      if (!engine.isVerdict(e)) {
         throw e;
       }
       return Outcome.CONFLICT;
@@ -99,28 +100,35 @@ public final class PostgresApplier {
   }
 
   private boolean readBack(JdbcConnection connection, RowChanges changes) throws SQLException {
+    AtomicBoolean isSame = new AtomicBoolean(true);
     for (String name : changes.tables()) {
       TableInfo table = Objects.requireNonNull(control.layout().tables().get(name));
-      List<Object[]> rows = changes.rows(table, 1);
-      for (int i = 0; i < table.stored().size() && !rows.isEmpty(); i++) {
-        int column = i;
-        String type = table.stored().get(i).typeName();
-        if (!PLAIN.matcher(type).matches()) {
-          try (PreparedStatement statement =
-              connection
-                  .jdbc()
-                  .prepareStatement(
-                      "SELECT FROM pg_catalog.unnest(?::pg_catalog.text[]) v WHERE ROW(v::%s)::pg_catalog.text <> ROW(v)::pg_catalog.text LIMIT 1"
-                          .formatted(type))) {
-            statement.setObject(
-                1,
-                rows.stream()
-                    .map(row -> (String) row[column])
-                    .filter(Objects::nonNull)
-                    .toArray(String[]::new));
-            if (statement.executeQuery().next()) {
-              return false;
-            }
+      changes.forEachBatch(
+          table, 1, rows -> isSame.set(isSame.get() && readBack(connection, table, rows)));
+    }
+    return isSame.get();
+  }
+
+  private static boolean readBack(JdbcConnection connection, TableInfo table, List<Object[]> rows)
+      throws SQLException {
+    for (int i = 0; i < table.stored().size(); i++) {
+      int column = i;
+      String type = table.stored().get(i).typeName();
+      if (!PLAIN.matcher(type).matches()) {
+        try (PreparedStatement statement =
+            connection
+                .jdbc()
+                .prepareStatement(
+                    "SELECT FROM pg_catalog.unnest(?::pg_catalog.text[]) v WHERE ROW(v::%s)::pg_catalog.text <> ROW(v)::pg_catalog.text LIMIT 1"
+                        .formatted(type))) {
+          statement.setObject(
+              1,
+              rows.stream()
+                  .map(row -> (String) row[column])
+                  .filter(Objects::nonNull)
+                  .toArray(String[]::new));
+          if (statement.executeQuery().next()) {
+            return false;
           }
         }
       }

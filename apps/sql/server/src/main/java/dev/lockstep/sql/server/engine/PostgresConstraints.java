@@ -61,9 +61,14 @@ final class PostgresConstraints {
     for (TableInfo table : written(whole)) {
       if (RowWriter.isStored(table, columns)) {
         List<String> markers = markers(Objects.requireNonNull(whole), columns);
-        for (Object[] row : changes.rows(table, sign)) {
-          keys.add(new Key(markers, Arrays.asList(RowWriter.project(table, row, columns))));
-        }
+        changes.forEachBatch(
+            table,
+            sign,
+            rows -> {
+              for (Object[] row : rows) {
+                keys.add(new Key(markers, Arrays.asList(RowWriter.project(table, row, columns))));
+              }
+            });
       }
     }
     keys.removeIf(key -> key.values.contains(null));

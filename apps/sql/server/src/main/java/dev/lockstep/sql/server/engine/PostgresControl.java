@@ -388,7 +388,7 @@ final class PostgresControl implements EngineControl {
             "a time such as 'now' or 'today' in a definition is fixed by each replica's own clock; write CURRENT_TIMESTAMP or CURRENT_DATE",
             "0A000",
             e);
-      } else if (engine.kindOf(e) != Engine.FailureKind.STATEMENT) {
+      } else if (!engine.isVerdict(e)) {
         throw e; // the probe has not finished, and may refuse the definition on other replicas
       }
     }

@@ -29,6 +29,12 @@ public final class PostgresEngine extends JdbcEngine {
    */
   private static final Set<String> FILE_ACCESS = Set.of("md.c", "fd.c", "buffile.c", "slru.c");
 
+  /** The stack's depth, the user's rights, and errors of the server and of its protocol. */
+  private static final Set<String> OF_ONE_SERVER = Set.of("54001", "42501", "XX000", "08P01");
+
+  /** The server's routine for PL/pgSQL's {@code RAISE}. */
+  private static final String RAISE = "exec_stmt_raise";
+
   /** A schema that says that the database may be cleared. */
   private static final String MARK = EngineControl.OWN_SCHEMA;
 
@@ -186,7 +192,7 @@ public final class PostgresEngine extends JdbcEngine {
       return FailureKind.FATAL;
     } else if (state.equals("40001") || state.equals("40P01")) {
       return FailureKind.CONFLICT;
-    } else if (isSurvived(told) && "exec_stmt_raise".equals(told.getRoutine())) {
+    } else if (isSurvived(told) && RAISE.equals(told.getRoutine())) {
       // PL/pgSQL can raise any state, and then the state says nothing about the server.
       return FailureKind.STATEMENT;
     } else if (state.equals("55P03")) {
@@ -213,6 +219,15 @@ public final class PostgresEngine extends JdbcEngine {
   public boolean isLockTableFull(SQLException failure) {
     ServerErrorMessage told = toldOrNull(failure);
     return told != null && "53200".equals(told.getSQLState()) && "lock.c".equals(told.getFile());
+  }
+
+  @Override
+  public boolean isVerdict(SQLException failure) {
+    ServerErrorMessage told = toldOrNull(failure);
+    return kindOf(failure) == FailureKind.STATEMENT
+        && (told == null
+            || RAISE.equals(told.getRoutine())
+            || !OF_ONE_SERVER.contains(String.valueOf(failure.getSQLState())));
   }
 
   /** Whether the server itself says so, and goes on. */

@@ -150,7 +150,7 @@ public final class PostgresServer implements AutoCloseable {
     server.removeOld();
     try {
       server.initialise(locale);
-      server.run("pg_ctl", "-D", server.data(), "-w", "-l", server.log(), "start");
+      server.control("start");
       server.createDatabase();
       return server;
     } catch (IOException e) {
@@ -355,6 +355,11 @@ public final class PostgresServer implements AutoCloseable {
         settings,
         StandardCharsets.UTF_8,
         StandardOpenOption.APPEND);
+  }
+
+  /** Has {@code pg_ctl} do something, and waits for that. */
+  void control(String action) throws IOException {
+    run("pg_ctl", "-D", data(), "-w", "-l", log(), action);
   }
 
   private void run(String program, String... arguments) throws IOException {

@@ -126,6 +126,15 @@ public final class PostgresWorkspace {
       AND (pg_catalog.pg_identify_object('pg_catalog.pg_class'::regclass, l.relation, 0)).type = 'table'\
       """;
 
+  /** The rest of the lock table is for the few more that executing it as a script may take. */
+  private static final String TOO_MANY_LOCKS =
+      """
+      SELECT room FROM (SELECT pg_catalog.current_setting('max_locks_per_transaction')::int8
+        * pg_catalog.current_setting('max_connections')::int8 * 3 / 4) settings (room)
+      WHERE room < (SELECT pg_catalog.count(DISTINCT coalesce(relation, objid)) FROM pg_catalog.pg_locks
+        WHERE pid = pg_catalog.pg_backend_pid() AND locktype IN ('relation', 'object') AND coalesce(relation, objid) >= 16384)\
+      """;
+
   /** A question about statements. */
   public interface Question<T> {
     T ask(EngineTransaction transaction) throws SQLException;
@@ -340,6 +349,19 @@ public final class PostgresWorkspace {
       }
       return false;
     }
+  }
+
+  /** Fails unless a server like this one can take all its locks again, once it has no others. */
+  public void requireRoomForLocks() throws SQLException {
+    PostgresCatalog.each(
+        connection.jdbc(),
+        TOO_MANY_LOCKS,
+        row -> {
+          throw new SQLException(
+              "the transaction locks more than %d objects; do it in parts, or raise max_locks_per_transaction on all servers"
+                  .formatted(row.getLong(1)),
+              "54000");
+        });
   }
 
   /** The sequences that its definitions have made or changed. */

@@ -28,6 +28,8 @@ public final class RowChanges {
   /** What a row takes in the encoding beside its values. */
   static final int ROW_OVERHEAD_BYTES = 8;
 
+  private static final int BATCH_BYTES = 1 << 17;
+
   /** Stands before locks. No count begins with it. */
   private static final int WITH_LOCKS = 0xFF;
 
@@ -45,15 +47,16 @@ public final class RowChanges {
 
   /** Notes that copies of an encoded row were added to a table, or removed from it. */
   void count(String table, byte[] row, int copies) {
-    counts
-        .computeIfAbsent(table, name -> new TreeMap<>())
-        .merge(ByteBuffer.wrap(row), copies, Integer::sum);
+    count(table, ByteBuffer.wrap(row), copies);
+  }
+
+  private void count(String table, ByteBuffer row, int copies) {
+    counts.computeIfAbsent(table, name -> new TreeMap<>()).merge(row, copies, Integer::sum);
   }
 
   /** Adds the rows of a later step. */
   public void addRows(RowChanges later) {
-    later.counts.forEach(
-        (table, rows) -> rows.forEach((row, copies) -> count(table, bytesOf(row), copies)));
+    later.counts.forEach((table, rows) -> rows.forEach((row, copies) -> count(table, row, copies)));
   }
 
   /** The sequences that the step set. May be changed. */
@@ -84,19 +87,48 @@ public final class RowChanges {
   /** The rows that were added (1), removed (-1) or rewritten unchanged (0), each copy once. */
   List<Object[]> rows(TableInfo table, int sign) throws SQLException {
     List<Object[]> rows = new ArrayList<>();
+    forEachBatch(table, sign, rows::addAll);
+    return rows;
+  }
+
+  /** Takes some rows. */
+  interface BatchReader {
+    void read(List<Object[]> rows) throws SQLException;
+  }
+
+  /** The same a few at a time, because decoded values take many times their bytes. */
+  void forEachBatch(TableInfo table, int sign, BatchReader reader) throws SQLException {
+    List<Object[]> rows = new ArrayList<>();
+    long bytes = 0;
     int columns = table.stored().size();
-    for (Map.Entry<ByteBuffer, Integer> each :
-        counts.getOrDefault(table.qualified(), Collections.emptySortedMap()).entrySet()) {
-      if (Integer.signum(each.getValue()) == sign) {
-        try {
-          Object[] row = Rows.decode(bytesOf(each.getKey()), columns);
-          rows.addAll(Collections.nCopies(Math.max(1, Math.abs(each.getValue())), row));
-        } catch (RefusedException e) {
-          throw new SQLException("a written row does not fit " + table.qualified(), "22000", e);
+    for (Map.Entry<ByteBuffer, Integer> each : encoded(table).entrySet()) {
+      if (Integer.signum(each.getValue()) != sign) {
+        continue;
+      }
+      Object[] row;
+      try {
+        row = Rows.decode(bytesOf(each.getKey()), columns);
+      } catch (RefusedException e) {
+        throw new SQLException("a written row does not fit " + table.qualified(), "22000", e);
+      }
+      for (int left = Math.max(1, Math.abs(each.getValue())); left > 0; left--) {
+        rows.add(row);
+        bytes += each.getKey().capacity() + ROW_OVERHEAD_BYTES;
+        if (bytes >= BATCH_BYTES) {
+          reader.read(rows);
+          rows = new ArrayList<>();
+          bytes = 0;
         }
       }
     }
-    return rows;
+    if (!rows.isEmpty()) {
+      reader.read(rows);
+    }
+  }
+
+  /** By encoded row of a table, how many copies were added, or removed if negative. */
+  SortedMap<ByteBuffer, Integer> encoded(TableInfo table) {
+    return counts.getOrDefault(table.qualified(), Collections.emptySortedMap());
   }
 
   @SuppressWarnings("ByteBufferBackingArray") // all keys wrap whole arrays

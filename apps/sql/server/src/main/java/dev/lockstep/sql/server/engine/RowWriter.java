@@ -55,15 +55,18 @@ abstract class RowWriter {
         throw new SQLException("rows were written to the unknown table " + name, "42P01");
       }
       TableInfo table = destination(source);
-      List<Object[]> added = new ArrayList<>(changes.rows(source, 1));
       if (table.primaryKey().isEmpty() || !isStored(table, table.primaryKey())) {
-        added.addAll(deleteWithoutKey(table, changes.rows(source, -1), changes.rows(source, 0)));
+        insert(table, deleteWithoutKey(table, changes.encoded(source)));
       } else {
-        touch(table, changes.rows(source, 0));
-        List<Object[]> removed = changes.rows(source, -1);
-        checkAllFound(table, byKey("DELETE FROM " + only(table), table, removed) == removed.size());
+        changes.forEachBatch(source, 0, rows -> touch(table, rows));
+        changes.forEachBatch(
+            source,
+            -1,
+            rows ->
+                checkAllFound(
+                    table, byKey("DELETE FROM " + only(table), table, rows) == rows.size()));
       }
-      insert(table, added);
+      changes.forEachBatch(source, 1, rows -> insert(table, rows));
     }
   }
 
@@ -123,11 +126,14 @@ abstract class RowWriter {
    *
    * @return those that must be inserted again
    */
-  private List<Object[]> deleteWithoutKey(
-      TableInfo table, List<Object[]> removed, List<Object[]> touched) throws SQLException {
+  private List<Object[]> deleteWithoutKey(TableInfo table, Map<ByteBuffer, Integer> counts)
+      throws SQLException {
     Map<ByteBuffer, Integer> wanted = new HashMap<>();
-    touched.forEach(row -> wanted.put(ByteBuffer.wrap(ResultHash.encoded(row)), 0));
-    removed.forEach(row -> wanted.merge(ByteBuffer.wrap(ResultHash.encoded(row)), 1, Integer::sum));
+    counts.forEach((row, added) -> {
+      if (added <= 0) {
+        wanted.put(row, -added);
+      }
+    });
     List<Object[]> ids = new ArrayList<>();
     List<Object[]> surplus = new ArrayList<>();
     if (!wanted.isEmpty()) {
