@@ -93,6 +93,12 @@ final class Database implements Analyzer.Source {
 
   /** Tables have changed. */
   void refresh() {
+    engine.control().forgetCatalog();
+    onDefined();
+  }
+
+  /** The same if only one definition has changed them. */
+  void onDefined() {
     try {
       tables = engine.tables();
       schemas = engine.schemas();

@@ -3,7 +3,6 @@ package dev.lockstep.sql.server;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
-import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.SequenceState;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -86,7 +85,7 @@ final class MigrationLoad {
 
   /** Throws a failure that other replicas may not have. */
   private static String messageOf(Database database, SQLException failure) throws SQLException {
-    if (database.engine().kindOf(failure) != Engine.FailureKind.STATEMENT) {
+    if (!database.engine().isVerdict(failure)) {
       throw failure;
     }
     return String.valueOf(failure.getMessage()).replaceAll("\\s*\\n\\s*", "; ");
@@ -106,11 +105,8 @@ final class MigrationLoad {
         if (definition == null) {
           throw Refusals.of("0A000", "a replacement may only change the schema");
         }
-        try {
-          definition.make();
-        } finally {
-          changes.settle();
-        }
+        definition.make();
+        database.onDefined();
       }
     } catch (RefusedSql e) {
       refuse(object.name(), String.valueOf(e.getMessage()));
@@ -133,7 +129,8 @@ final class MigrationLoad {
 
   /** Only a replacement can have left a sequence out. */
   private void position(Database database, ReplicatedState state) throws SQLException {
-    Map<String, SequenceState> sequences = new TreeMap<>(database.engine().control().sequences());
+    Map<String, SequenceState> sequences =
+        new TreeMap<>(database.engine().control().sequences(Map.of()));
     for (EarlierDatabase.Position each : contents.positions()) {
       String name =
           each.column().isEmpty()

@@ -48,6 +48,7 @@ final class SchemaChanges {
      */
     void execute(Map<String, SequenceState> positions) throws SQLException, RefusedSql {
       database.analyzer().definitions().checkStored(Definitions.withoutRows(definition.sql()));
+      boolean isLocal = definition.isLocal();
       Function<@Nullable String, EngineControl.Change> change =
           probe ->
               new EngineControl.Change(
@@ -56,7 +57,8 @@ final class SchemaChanges {
                   probe,
                   positions,
                   circumstances.timestampMicros(),
-                  circumstances.seed());
+                  circumstances.seed(),
+                  isLocal);
       for (String probe : definition.probes()) {
         control().probe(change.apply(probe));
       }
@@ -72,7 +74,7 @@ final class SchemaChanges {
       Map<String, String> objects = objects();
       execute(before);
       try {
-        database.sequences().adopt(control().sequences(), state.commands);
+        database.sequences().adopt(control().sequences(before), state.commands);
       } catch (SQLException e) {
         throw new DatabaseBroken("the sequences cannot be read", e);
       }
@@ -141,11 +143,6 @@ final class SchemaChanges {
     }
   }
 
-  /** After {@link Prepared#make}, whether it has failed or not. */
-  void settle() {
-    database.refresh();
-  }
-
   /**
    * Empties the database, and makes the tables of the state without rows. The state may be forged:
    * it is taken up before others have vouched for it.
@@ -165,7 +162,8 @@ final class SchemaChanges {
                   null,
                   each.positions(),
                   each.circumstances().timestampMicros(),
-                  each.circumstances().seed()));
+                  each.circumstances().seed(),
+                  false));
     }
     database.refresh();
   }

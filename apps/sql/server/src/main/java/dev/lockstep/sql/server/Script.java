@@ -108,7 +108,7 @@ record Script(Database database, List<StatementEffect> effects, PostgresApplier.
       throws SQLException, RefusedSql {
     if (statement.kind() == LoggedStatement.Kind.DEFINITION) {
       statement.prepare(database).make();
-      database.refresh();
+      database.onDefined();
       return true;
     }
     PostgresWorkspace engine = database.workspaces().pin();

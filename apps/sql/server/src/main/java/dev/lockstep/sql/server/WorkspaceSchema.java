@@ -77,11 +77,13 @@ record WorkspaceSchema(
       Map<String, SequenceState> positions)
       throws SQLException, RefusedSql {
     Database changed = new Database(database, engine.fork(database.workspaces(), lockMillis));
+    Map<String, SequenceState> gone = positions();
+    gone.putAll(positions);
     Map<String, SequenceState> now;
     try {
       definition.prepare(changed).execute(positions);
-      changed.refresh();
-      now = changed.engine().control().sequences();
+      changed.onDefined();
+      now = changed.engine().control().sequences(gone);
     } catch (DatabaseBroken e) {
       // Here its own queries can meet locks, and can be cancelled.
       if (e.getCause() instanceof SQLException failure) {
@@ -95,8 +97,6 @@ record WorkspaceSchema(
     database.tables().forEach(table -> renamed.remove(table.qualified()));
     engine.lock(renamed);
 
-    Map<String, SequenceState> gone = positions();
-    gone.putAll(positions);
     gone.keySet().removeAll(own.keySet());
     Set<String> stillShared = new TreeSet<>(gone.keySet());
     stillShared.retainAll(now.keySet());

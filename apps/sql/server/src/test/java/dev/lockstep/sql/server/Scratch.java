@@ -28,7 +28,7 @@ public final class Scratch {
 
   /** Changes the schema without any check. */
   public static void define(Engine engine, String schema, String sql) throws SQLException {
-    engine.control().redefine(new EngineControl.Change(schema, sql, null, Map.of(), 0, 0));
+    engine.control().redefine(new EngineControl.Change(schema, sql, null, Map.of(), 0, 0, false));
   }
 
   static SqlStep step(String sql) {

@@ -86,7 +86,7 @@ public final class Analyzer {
     Names inDefinitions = new Names(control, source, schema, tables, false);
     locks = new LockFinder(schema, tables, source);
     code = new StoredCode(inDefinitions, schema, locks);
-    numbering = new Numbering(source, names, schema, code, control.sequences().keySet());
+    numbering = new Numbering(source, names, schema, code, control.sequenceNames());
     definitions = new DefinitionRules(inDefinitions, schema, code, source, control.placedByOid());
   }
 

@@ -35,7 +35,24 @@ public final class DefinitionRules {
    *
    * @param probes see {@code EngineControl#probe}
    */
-  public record Definition(String sql, List<String> probes, List<Obstacle> obstacles) {}
+  public record Definition(String sql, List<String> probes, List<Obstacle> obstacles) {
+    /** See {@link EngineControl.Change#isLocal}. */
+    public boolean isLocal() throws RefusedSql {
+      Tokens tokens = Tokens.of(sql);
+      boolean onRelations =
+          tokens.is(0, "TRUNCATE", "COMMENT")
+              || tokens.is(tokens.is(1, "UNIQUE", "UNLOGGED") ? 2 : 1, "TABLE", "INDEX", "TRIGGER");
+      boolean mayDraw =
+          tokens.is(0, "ALTER")
+              && tokens.list().stream()
+                  .anyMatch(
+                      token -> token.isName() && Rewriter.stored(token).matches("nextval|setval"));
+      return onRelations
+          && !mayDraw
+          && !tokens.has("RENAME", "SCHEMA")
+          && !(tokens.has("DROP") && tokens.has("CASCADE"));
+    }
+  }
 
   /** A query that must find no row, and the refusal if it does. */
   public record Obstacle(String query, String message) {}

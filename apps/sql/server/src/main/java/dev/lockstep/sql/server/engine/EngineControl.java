@@ -3,6 +3,7 @@ package dev.lockstep.sql.server.engine;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,8 @@ public interface EngineControl {
    * @param probe the same with texts such as 'now' replaced by texts that are no times; if that
    *     fails as an invalid time, the change is refused
    * @param positions where sequences stand before it
+   * @param isLocal whether it changes only relations that it locks against other definitions, and
+   *     renames none
    */
   record Change(
       String schema,
@@ -45,7 +48,8 @@ public interface EngineControl {
       @Nullable String probe,
       Map<String, SequenceState> positions,
       long timeMicros,
-      long seed) {}
+      long seed,
+      boolean isLocal) {}
 
   /** Refuses a change if its {@link Change#probe} fails as an invalid time. Changes nothing. */
   void probe(Change change) throws SQLException;
@@ -62,11 +66,21 @@ public interface EngineControl {
   /** Repeats a schema change of a checkpoint, on tables without rows. */
   void redefine(Change change) throws SQLException;
 
+  /** The schema may have changed in another way than by the last {@link #define}. */
+  void forgetCatalog();
+
   /** Reads the schema after it has changed, and prepares new tables for recording. */
   DatabaseSchema refresh(List<TableInfo> tables) throws SQLException;
 
-  /** All sequences, including those of identity columns, by name. */
-  Map<String, SequenceState> sequences() throws SQLException;
+  /**
+   * All sequences, including those of identity columns, by name.
+   *
+   * @param before stands for those that the last definition has left alone
+   */
+  Map<String, SequenceState> sequences(Map<String, SequenceState> before) throws SQLException;
+
+  /** Their names, as of the last {@link #refresh}. */
+  Set<String> sequenceNames();
 
   /** What the built-in functions with a name, as it is stored, are at worst. */
   FunctionKind function(String name) throws SQLException;

@@ -1,12 +1,14 @@
 package dev.lockstep.sql.server.engine;
 
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.postgresql.PGStatement;
 
@@ -47,19 +50,20 @@ final class PostgresCatalog {
                 WHERE p.classid = 'pg_attrdef'::regclass AND p.objid = d.oid AND s.relkind = 'S'
                     AND p.refclassid = 'pg_class'::regclass
                     AND pg_get_expr(d.adbin, d.adrelid)
-                        = format('nextval(%L::regclass)', s.oid::regclass)) END
+                        = format('nextval(%L::regclass)', s.oid::regclass)) END,
+              r.oid AS relation
           FROM r JOIN pg_attribute a ON a.attrelid = r.oid JOIN pg_type t ON t.oid = a.atttypid
               LEFT JOIN pg_attrdef d ON d.adrelid = r.oid AND d.adnum = a.attnum
           WHERE r.relkind IN ('r', 'p', 'v') AND a.attnum > 0 AND NOT a.attisdropped
               AND a.attgenerated = ''
               AND (d.oid IS NOT NULL OR a.attidentity <> '' OR t.typdefault IS NOT NULL)
-          ORDER BY r.name COLLATE "C", a.attnum\
+          ORDER BY a.attnum\
           """;
 
   private static final String UNIQUE_COLUMNS =
       RELATIONS
           + """
-          SELECT r.name, a.attname
+          SELECT r.name, a.attname, r.oid AS relation
           FROM r JOIN pg_index i ON i.indrelid = r.oid JOIN pg_attribute a ON a.attrelid = r.oid
           WHERE (i.indisunique OR i.indisexclusion) AND a.attnum > 0
               AND (a.attnum = ANY (i.indkey) OR i.indexprs IS NOT NULL OR i.indpred IS NOT NULL
@@ -87,7 +91,8 @@ final class PostgresCatalog {
                 LEFT JOIN pg_attribute f ON f.attrelid = k.confrelid AND f.attnum = u.parent
                 LEFT JOIN pg_operator o ON o.oid = u.op
                 LEFT JOIN pg_type t ON t.oid = o.oprright AND t.typnamespace = 'pg_catalog'::regnamespace
-                LEFT JOIN pg_collation l ON l.oid = f.attcollation ORDER BY u.n)
+                LEFT JOIN pg_collation l ON l.oid = f.attcollation ORDER BY u.n),
+              r.oid AS relation
           FROM pg_constraint k JOIN r ON r.oid = k.conrelid LEFT JOIN r p ON p.oid = k.confrelid
           WHERE k.conparentid = 0 AND (k.contype = 'f' OR k.contype IN ('p', 'u') AND k.condeferrable)\
           """;
@@ -95,20 +100,20 @@ final class PostgresCatalog {
   private static final String PARENTS =
       RELATIONS
           + """
-          SELECT r.name, p.name
+          SELECT r.name, p.name, r.oid AS relation
           FROM pg_inherits i JOIN r ON r.oid = i.inhrelid JOIN r p ON p.oid = i.inhparent
           WHERE r.relkind IN ('r', 'p')\
           """;
 
   private static final String TRIGGERS =
       RELATIONS
-          + "SELECT r.name, p.proname FROM pg_trigger t JOIN r ON r.oid = t.tgrelid"
+          + "SELECT r.name, p.proname, r.oid AS relation FROM pg_trigger t JOIN r ON r.oid = t.tgrelid"
           + " JOIN pg_proc p ON p.oid = t.tgfoid WHERE NOT t.tgisinternal AND t.tgname <> '"
           + EngineControl.OWN_SCHEMA
           + "'";
 
   private static final String VIEWS =
-      RELATIONS + "SELECT relname, pg_get_viewdef(oid) FROM r WHERE relkind = 'v'";
+      RELATIONS + "SELECT relname, pg_get_viewdef(oid), oid AS relation FROM r WHERE relkind = 'v'";
 
   private static final String FUNCTIONS =
       """
@@ -116,7 +121,8 @@ final class PostgresCatalog {
           SELECT aggtransfn::text || '() + ' || aggfinalfn::text || '()'
           FROM pg_aggregate WHERE aggfnoid = p.oid)
         WHEN p.prosrc = '' THEN regexp_replace(pg_get_functiondef(p.oid), '^[^(]*', '')
-        ELSE coalesce(pg_get_expr(p.proargdefaults, 0) || '; ', '') || p.prosrc END
+        ELSE coalesce(pg_get_expr(p.proargdefaults, 0) || '; ', '') || p.prosrc END,
+        0::oid AS relation
       FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace
       WHERE (p.prokind = 'a'
           OR p.prolang <> (SELECT oid FROM pg_language WHERE lanname = 'internal')) AND\
@@ -161,16 +167,34 @@ final class PostgresCatalog {
   private static final String WITHOUT_COLUMNS =
       RELATIONS
           + """
-          SELECT name FROM r WHERE relkind = 'r' AND NOT EXISTS (
+          SELECT name, oid AS relation FROM r WHERE relkind = 'r' AND NOT EXISTS (
               SELECT FROM pg_attribute
               WHERE attrelid = r.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '')\
           """;
 
   private static final String UNRECORDED =
       RELATIONS
-          + "SELECT r.name, t.oid IS NULL FROM r LEFT JOIN pg_trigger t ON t.tgrelid = r.oid AND t.tgname = '"
+          + "SELECT r.name, t.oid IS NULL, r.oid AS relation FROM r LEFT JOIN pg_trigger t ON t.tgrelid = r.oid AND t.tgname = '"
           + EngineControl.OWN_SCHEMA
           + "' WHERE r.relkind = 'r' AND t.tgenabled IS DISTINCT FROM 'O'";
+
+  private static final String KINDS =
+      RELATIONS
+          + "SELECT relkind, name, relname, oid AS relation FROM r WHERE relkind IN ('S', 'p', 'v')";
+
+  private static final String SEQUENCES =
+      RELATIONS
+          + "SELECT r.name, s.seqincrement, s.seqmin, s.seqmax, s.seqcycle, r.oid AS relation FROM pg_sequence s JOIN r ON r.oid = s.seqrelid";
+
+  /** As the collation C sorts. */
+  static final Comparator<String> BY_BYTES =
+      (one, other) ->
+          Arrays.compareUnsigned(
+              one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
+
+  private record Relation(char kind, String qualified, String name) {}
+
+  private record Sequence(long oid, String name, SequenceState bounds) {}
 
   private PostgresCatalog() {}
 
@@ -179,41 +203,51 @@ final class PostgresCatalog {
   }
 
   static void each(Connection connection, String query, RowReader reader) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(query)) {
-      // Their types never change, so even a connection without caches may keep their plans.
-      if (statement instanceof PGStatement own) {
-        own.setPrepareThreshold(1);
-      }
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          reader.read(row);
-        }
+    try (PreparedStatement statement = prepare(connection, query)) {
+      each(statement, reader);
+    }
+  }
+
+  static void each(PreparedStatement statement, RowReader reader) throws SQLException {
+    try (ResultSet row = statement.executeQuery()) {
+      while (row.next()) {
+        reader.read(row);
       }
     }
   }
 
-  static DatabaseSchema schema(Connection connection) throws SQLException {
+  static PreparedStatement prepare(Connection connection, String query) throws SQLException {
+    PreparedStatement statement = connection.prepareStatement(query);
+    // Their types never change, so even a connection without caches may keep their plans.
+    if (statement instanceof PGStatement own) {
+      own.setPrepareThreshold(1);
+    }
+    return statement;
+  }
+
+  static DatabaseSchema schema(Connection connection, CatalogRows rows) throws SQLException {
     DatabaseSchema schema = DatabaseSchema.empty();
-    each(
-        connection,
-        EXPRESSIONS,
-        row ->
-            schema
-                .expressions()
-                .add(
+    schema
+        .expressions()
+        .addAll(
+            rows.all(
+                connection,
+                EXPRESSIONS,
+                row ->
                     new DatabaseSchema.Expression(
                         row.getString(1),
                         row.getString(2),
                         row.getString(3),
                         row.getString(4),
                         false)));
-    each(
-        connection,
-        REFERENCES,
-        row ->
-            schema
-                .references()
-                .add(
+    schema.expressions().sort(Comparator.comparing(DatabaseSchema.Expression::table, BY_BYTES));
+    schema
+        .references()
+        .addAll(
+            rows.all(
+                connection,
+                REFERENCES,
+                row ->
                     new DatabaseSchema.Reference(
                         row.getString(1),
                         texts(row, 2),
@@ -222,16 +256,13 @@ final class PostgresCatalog {
                         row.getBoolean(5),
                         row.getBoolean(6),
                         texts(row, 7))));
-    pairs(connection, UNIQUE_COLUMNS, schema.uniqueColumns());
-    pairs(connection, PARENTS, schema.parents());
-    pairs(connection, TRIGGERS, schema.triggers());
-    pairs(connection, VIEWS, schema.routines());
+    pairs(connection, rows, UNIQUE_COLUMNS, schema.uniqueColumns());
+    pairs(connection, rows, PARENTS, schema.parents());
+    pairs(connection, rows, TRIGGERS, schema.triggers());
+    pairs(connection, rows, VIEWS, schema.routines());
     schema.views().addAll(schema.routines().keySet());
-    pairs(connection, FUNCTIONS, schema.routines());
-    each(
-        connection,
-        RELATIONS + "SELECT relname FROM r WHERE relkind = 'S'",
-        row -> schema.sequences().add(row.getString(1)));
+    pairs(connection, rows, FUNCTIONS, schema.routines());
+    relations(connection, rows, 'S').forEach(each -> schema.sequences().add(each.name));
     return schema;
   }
 
@@ -239,24 +270,35 @@ final class PostgresCatalog {
     return List.of((String[]) row.getArray(column).getArray());
   }
 
-  private static void pairs(Connection connection, String query, Map<String, Set<String>> into)
+  private static void pairs(
+      Connection connection, CatalogRows rows, String query, Map<String, Set<String>> into)
       throws SQLException {
-    each(connection, query, row -> DatabaseSchema.put(into, row.getString(1), row.getString(2)));
+    rows.all(connection, query, row -> Map.entry(row.getString(1), row.getString(2)))
+        .forEach(pair -> DatabaseSchema.put(into, pair.getKey(), pair.getValue()));
   }
 
-  static Set<String> partitioned(Connection connection) throws SQLException {
-    Set<String> names = new HashSet<>();
-    each(
-        connection,
-        RELATIONS + "SELECT name FROM r WHERE relkind = 'p'",
-        row -> names.add(row.getString(1)));
-    return names;
+  private static Stream<Relation> relations(Connection connection, CatalogRows rows, char kind)
+      throws SQLException {
+    return rows
+        .all(
+            connection,
+            KINDS,
+            row -> new Relation(row.getString(1).charAt(0), row.getString(2), row.getString(3)))
+        .stream()
+        .filter(each -> each.kind == kind);
+  }
+
+  /** The qualified names of the sequences (S), the partitioned tables (p) or the views (v). */
+  static Set<String> names(Connection connection, CatalogRows rows, char kind) throws SQLException {
+    return relations(connection, rows, kind).map(Relation::qualified).collect(Collectors.toSet());
   }
 
   /** The tables whose recording trigger is missing (true) or disabled (false). */
-  static Map<String, Boolean> unrecorded(Connection connection) throws SQLException {
+  static Map<String, Boolean> unrecorded(Connection connection, CatalogRows rows)
+      throws SQLException {
     Map<String, Boolean> tables = new TreeMap<>();
-    each(connection, UNRECORDED, row -> tables.put(row.getString(1), row.getBoolean(2)));
+    rows.eachChanged(
+        connection, UNRECORDED, row -> tables.put(row.getString(1), row.getBoolean(2)));
     return tables;
   }
 
@@ -268,11 +310,12 @@ final class PostgresCatalog {
   }
 
   /** A renamed label of an enum can make stored rows violate a condition on its text. */
-  static void recheckRows(Connection connection, Predicate<String> tables) throws SQLException {
-    each(
+  static void recheckRows(Connection connection, CatalogRows rows, Predicate<String> tables)
+      throws SQLException {
+    rows.eachChanged(
         connection,
         RELATIONS
-            + "SELECT r.name, k.conname, pg_get_expr(k.conbin, k.conrelid) FROM pg_constraint k JOIN r ON r.oid = k.conrelid WHERE k.contype = 'c' ORDER BY 1, 2",
+            + "SELECT r.name, k.conname, pg_get_expr(k.conbin, k.conrelid), r.oid AS relation FROM pg_constraint k JOIN r ON r.oid = k.conrelid WHERE k.contype = 'c' ORDER BY 1, 2",
         check -> {
           if (!tables.test(check.getString(1))) {
             return;
@@ -303,13 +346,14 @@ final class PostgresCatalog {
    *
    * @param tolerated reasons of {@link #forbidden} that do not count
    */
-  static void check(Connection connection, Set<String> tolerated) throws SQLException {
+  static void check(Connection connection, CatalogRows rows, Set<String> tolerated)
+      throws SQLException {
     for (String reason : forbidden(connection)) {
       if (!tolerated.contains(reason)) {
         throw new SQLException(reason, "0A000");
       }
     }
-    each(
+    rows.eachChanged(
         connection,
         WITHOUT_COLUMNS,
         table ->
@@ -325,23 +369,35 @@ final class PostgresCatalog {
                 }));
   }
 
-  static Map<String, SequenceState> sequences(Connection connection) throws SQLException {
-    Map<String, SequenceState> defined = new TreeMap<>();
-    each(
-        connection,
-        RELATIONS
-            + "SELECT r.name, s.seqincrement, s.seqmin, s.seqmax, s.seqcycle FROM pg_sequence s JOIN r ON r.oid = s.seqrelid",
-        row ->
-            defined.put(
-                row.getString(1),
-                new SequenceState(
-                    row.getLong(3),
-                    false,
-                    row.getLong(2),
-                    row.getLong(3),
-                    row.getLong(4),
-                    row.getBoolean(5))));
-    return positions(connection, defined);
+  /** See {@link EngineControl#sequences}. */
+  static Map<String, SequenceState> sequences(
+      Connection connection, CatalogRows rows, Map<String, SequenceState> before)
+      throws SQLException {
+    Map<String, SequenceState> all = new TreeMap<>();
+    Map<String, SequenceState> unread = new TreeMap<>();
+    for (Sequence each : rows.all(connection, SEQUENCES, PostgresCatalog::sequence)) {
+      SequenceState known = rows.mayHaveChanged(each.oid) ? null : before.get(each.name);
+      if (known == null) {
+        unread.put(each.name, each.bounds);
+      } else {
+        all.put(each.name, known);
+      }
+    }
+    all.putAll(positions(connection, unread));
+    return all;
+  }
+
+  private static Sequence sequence(ResultSet row) throws SQLException {
+    return new Sequence(
+        row.getLong(6),
+        row.getString(1),
+        new SequenceState(
+            row.getLong(3),
+            false,
+            row.getLong(2),
+            row.getLong(3),
+            row.getLong(4),
+            row.getBoolean(5)));
   }
 
   /** Only the sequence itself shows a position that has not been drawn yet. */

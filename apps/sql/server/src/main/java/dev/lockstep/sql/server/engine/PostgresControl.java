@@ -1,6 +1,7 @@
 package dev.lockstep.sql.server.engine;
 
 import dev.lockstep.sql.message.SessionScope;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
@@ -131,6 +132,7 @@ final class PostgresControl implements EngineControl {
 
   private final Map<String, FunctionKind> functions;
   private final Set<String> catalog;
+  private volatile CatalogRows rows = new CatalogRows();
   private volatile Layout layout = Layout.EMPTY;
   private volatile Map<Long, Boolean> provedFunctions = Map.of();
   private volatile @Nullable PostgresHazards hazards;
@@ -154,6 +156,7 @@ final class PostgresControl implements EngineControl {
     functions = origin.functions;
     catalog = origin.catalog;
     inherited = origin.inherited;
+    rows = origin.rows;
     layout = origin.layout;
     provedFunctions = origin.provedFunctions;
     hazards = origin.hazards;
@@ -171,8 +174,18 @@ final class PostgresControl implements EngineControl {
     return Objects.requireNonNull(hazards);
   }
 
+  CatalogRows rows() {
+    return rows;
+  }
+
+  @Override
+  public void forgetCatalog() {
+    rows = new CatalogRows();
+  }
+
   /** The database is emptied. */
   void forget() {
+    forgetCatalog();
 
     layout = Layout.EMPTY;
     close();
@@ -339,29 +352,34 @@ final class PostgresControl implements EngineControl {
 
   private void execute(Change change, boolean checked) throws SQLException {
 
-    transaction(connection -> {
-      PostgresOuterTransaction outer = outer();
-      if (outer != null) {
-        outer.checkApplied();
-      }
-      enter(connection, change);
-      executeWithBodies(connection, change.sql());
-      leave(connection, change);
-      if (checked) {
-        connection.run("SET LOCAL search_path = pg_catalog");
-        PostgresCatalog.check(connection.jdbc(), inherited);
-        new PostgresHazards(connection.jdbc(), provedFunctions)
-            .refuseNewSince(hazards(), change.sql());
-        if (RENAMES_LABEL.matcher(change.sql()).find()) {
-          PostgresCatalog.recheckRows(connection.jdbc(), any -> true);
-        }
-        Objects.requireNonNull(storedTypes).recheckChanged(connection.jdbc());
-        Objects.requireNonNull(loadability).recheckChanged(connection);
-      }
-      return change;
-    });
+    rows =
+        transaction(connection -> {
+          PostgresOuterTransaction outer = outer();
+          if (outer != null) {
+            outer.checkApplied();
+          }
+          enter(connection, change);
+          executeWithBodies(connection, change.sql());
+          leave(connection, change);
+          return checked ? check(connection, change) : new CatalogRows();
+        });
     // The driver caches names of types and columns, and PL/pgSQL their types, for each connection.
     engine.dropIdle();
+  }
+
+  /** Refuses a change that was just made; else returns the catalogue after it. */
+  private CatalogRows check(JdbcConnection connection, Change change) throws SQLException {
+    connection.run("SET LOCAL search_path = pg_catalog");
+    Connection jdbc = connection.jdbc();
+    CatalogRows now = change.isLocal() ? rows.after(jdbc) : new CatalogRows();
+    PostgresCatalog.check(jdbc, now, inherited);
+    new PostgresHazards(jdbc, now, provedFunctions).refuseNewSince(hazards(), change.sql());
+    if (RENAMES_LABEL.matcher(change.sql()).find()) {
+      PostgresCatalog.recheckRows(jdbc, now, any -> true);
+    }
+    Objects.requireNonNull(storedTypes).recheckChanged(jdbc, now);
+    Objects.requireNonNull(loadability).recheckChanged(connection, now);
+    return now;
   }
 
   /** A dump defines functions before the tables that their bodies use. */
@@ -398,12 +416,11 @@ final class PostgresControl implements EngineControl {
   @Override
   public DatabaseSchema refresh(List<TableInfo> tables) throws SQLException {
     return transaction(connection -> {
-      PostgresLoadability now = new PostgresLoadability(connection.jdbc());
-      now.adjustTriggers(connection);
-      loadability = now;
-      names = PostgresNames.read(connection.jdbc());
+      PostgresLoadability.adjustTriggers(connection, rows);
+      loadability = new PostgresLoadability(connection.jdbc(), rows);
+      names = PostgresNames.read(connection.jdbc(), rows);
       for (Map.Entry<String, Boolean> each :
-          PostgresCatalog.unrecorded(connection.jdbc()).entrySet()) {
+          PostgresCatalog.unrecorded(connection.jdbc(), rows).entrySet()) {
         connection.run(
             each.getValue()
                 ? "CREATE TRIGGER "
@@ -415,22 +432,25 @@ final class PostgresControl implements EngineControl {
                     + ".record()"
                 : "ALTER TABLE " + each.getKey() + " ENABLE TRIGGER " + OWN_SCHEMA);
       }
-      workspaces.refresh(connection.jdbc());
-      inherited = PostgresCatalog.forbidden(connection.jdbc());
+      workspaces.refresh(connection.jdbc(), rows);
+      // A definition adds none.
+      if (!rows.isPartial() || !inherited.isEmpty()) {
+        inherited = PostgresCatalog.forbidden(connection.jdbc());
+      }
       Map<String, TableInfo> byName = new HashMap<>();
-      DatabaseSchema schema = PostgresCatalog.schema(connection.jdbc());
+      DatabaseSchema schema = PostgresCatalog.schema(connection.jdbc(), rows);
       for (TableInfo table : tables) {
         List<String> key = schema.hasDeferrableKey(table) ? List.of() : table.primaryKey();
         byName.put(
             table.qualified(), new TableInfo(table.schema(), table.name(), table.columns(), key));
       }
-      hazards = new PostgresHazards(connection.jdbc(), provedFunctions);
-      storedTypes = new PostgresStoredTypes(connection.jdbc());
+      hazards = new PostgresHazards(connection.jdbc(), rows, provedFunctions);
+      storedTypes = new PostgresStoredTypes(connection.jdbc(), rows);
       layout =
           new Layout(
               byName,
               schema,
-              PostgresCatalog.partitioned(connection.jdbc()),
+              PostgresCatalog.names(connection.jdbc(), rows, 'p'),
               new LockTargets(schema, tables),
               hazards().placedByOid(schema));
       return schema;
@@ -438,8 +458,14 @@ final class PostgresControl implements EngineControl {
   }
 
   @Override
-  public Map<String, SequenceState> sequences() throws SQLException {
-    return transaction(connection -> PostgresCatalog.sequences(connection.jdbc()));
+  public Map<String, SequenceState> sequences(Map<String, SequenceState> before)
+      throws SQLException {
+    return transaction(connection -> PostgresCatalog.sequences(connection.jdbc(), rows, before));
+  }
+
+  @Override
+  public Set<String> sequenceNames() {
+    return names.sequences();
   }
 
   @Override

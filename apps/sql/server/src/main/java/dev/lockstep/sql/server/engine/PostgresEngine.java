@@ -332,51 +332,10 @@ public final class PostgresEngine extends JdbcEngine {
   static final String OURS =
       " n.nspname NOT IN ('information_schema', '" + MARK + "') AND n.nspname NOT LIKE 'pg\\_%' ";
 
-  private static final String COLUMNS =
-      """
-      SELECT n.nspname, c.relname, a.attname, format_type(a.atttypid, a.atttypmod),
-          pg_get_expr(d.adbin, d.adrelid), a.attidentity, a.attgenerated, a.attnotnull
-      FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid
-          JOIN pg_namespace n ON n.oid = c.relnamespace
-          LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
-      WHERE c.relkind IN ('r', 'p') AND a.attnum > 0 AND NOT a.attisdropped AND\
-      """
-          + OURS
-          + "ORDER BY n.nspname COLLATE \"C\", c.relname COLLATE \"C\", a.attnum";
-
-  private static final String KEYS =
-      """
-      SELECT n.nspname, c.relname, a.attname
-      FROM pg_index i JOIN pg_class c ON c.oid = i.indrelid
-          JOIN pg_namespace n ON n.oid = c.relnamespace
-          JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum = ANY(i.indkey)
-      WHERE i.indisprimary AND array_position(i.indkey::int2[], a.attnum) < i.indnkeyatts AND\
-      """
-          + OURS
-          + "ORDER BY n.nspname COLLATE \"C\", c.relname COLLATE \"C\","
-          + " array_position(i.indkey::int2[], a.attnum)";
-
   @Override
   public List<TableInfo> tables() throws SQLException {
-    return control.transactionInDefaultSchema(connection ->
-        Catalog.tables(
-            connection.jdbc(),
-            COLUMNS,
-            KEYS,
-            row -> {
-              String identity = row.getString(6);
-              boolean computed = !row.getString(7).isEmpty();
-              String expression = computed ? null : row.getString(5);
-              boolean serial = expression != null && expression.startsWith("nextval(");
-              return new TableInfo.Column(
-                  row.getString(3),
-                  row.getString(4),
-                  serial ? null : expression,
-                  !identity.isEmpty() || serial,
-                  identity.equals("a"),
-                  computed,
-                  !row.getBoolean(8));
-            }));
+    return control.transactionInDefaultSchema(
+        connection -> PostgresTables.read(connection.jdbc(), control.rows()));
   }
 
   @Override

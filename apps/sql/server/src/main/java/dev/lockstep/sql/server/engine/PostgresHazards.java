@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds what in a PostgreSQL schema would be evaluated differently by another database: by another
@@ -26,7 +27,7 @@ final class PostgresHazards {
    */
   private static final String EXPRESSIONS =
       """
-      SELECT 'check ' || oid, conrelid, 'constraint ' || conname, conbin::text
+      SELECT 'check ' || oid, conrelid AS relation, 'constraint ' || conname, conbin::text
         FROM pg_constraint WHERE contype = 'c' AND oid >= 16384
       UNION ALL SELECT 'index ' || indexrelid, indrelid, 'index ' || indexrelid::regclass,
         concat(indexprs, indpred) FROM pg_index WHERE indexrelid >= 16384
@@ -41,7 +42,7 @@ final class PostgresHazards {
 
   private static final String COLUMNS =
       PostgresCatalog.RELATIONS
-          + "SELECT r.oid, a.attnum, a.attname, a.atttypid FROM r JOIN pg_attribute a ON a.attrelid = r.oid WHERE r.relkind IN ('r', 'p') AND a.attnum > 0";
+          + "SELECT r.oid AS relation, a.attnum, a.attname, a.atttypid FROM r JOIN pg_attribute a ON a.attrelid = r.oid WHERE r.relkind IN ('r', 'p') AND a.attnum > 0";
 
   /**
    * One row for each key column of a table with hash partitions. An expression has no type here.
@@ -49,13 +50,19 @@ final class PostgresHazards {
   private static final String HASH_KEYS =
       PostgresCatalog.RELATIONS
           + """
-          SELECT r.oid, r.name, a.atttypid, coalesce(p.partexprs::text, '')
+          SELECT r.oid AS relation, r.name, a.atttypid, coalesce(p.partexprs::text, '')
           FROM pg_partitioned_table p JOIN r ON r.oid = p.partrelid
           LEFT JOIN pg_attribute a ON a.attrelid = r.oid AND a.attnum = ANY (p.partattrs)
           WHERE p.partstrat = 'h'\
           """;
 
   private static final Pattern ADDS = Pattern.compile("(?is)\\bALTER\\b.*\\bADD\\b");
+
+  /**
+   * One entry of {@link #refusals}, and the table that it adds to each of the sets below, if any.
+   */
+  private record Hazard(
+      String identifier, String reason, @Nullable Long doubtful, @Nullable String hashedByOid) {}
 
   private final PostgresTrees trees;
 
@@ -67,11 +74,18 @@ final class PostgresHazards {
 
   private final Set<String> hashedByOid = new HashSet<>();
 
-  PostgresHazards(Connection connection, Map<Long, Boolean> functions) throws SQLException {
-    trees = new PostgresTrees(connection, functions);
-    PostgresCatalog.each(connection, EXPRESSIONS, this::readExpression);
-    PostgresCatalog.each(connection, COLUMNS, this::readColumn);
-    PostgresCatalog.each(connection, HASH_KEYS, this::readHashKey);
+  PostgresHazards(Connection connection, CatalogRows rows, Map<Long, Boolean> functions)
+      throws SQLException {
+    trees = new PostgresTrees(connection, rows, functions);
+    List<Optional<Hazard>> found =
+        new ArrayList<>(rows.all(connection, EXPRESSIONS, this::ofExpression));
+    found.addAll(rows.all(connection, COLUMNS, this::ofColumn));
+    found.addAll(rows.all(connection, HASH_KEYS, this::ofHashKey));
+    for (Hazard each : found.stream().flatMap(Optional::stream).toList()) {
+      refusals.put(each.identifier, each.reason);
+      Optional.ofNullable(each.doubtful).ifPresent(doubtful::add);
+      Optional.ofNullable(each.hashedByOid).ifPresent(hashedByOid::add);
+    }
     List<List<Long>> inheritance = new ArrayList<>();
     PostgresCatalog.each(
         connection,
@@ -86,10 +100,10 @@ final class PostgresHazards {
     }
   }
 
-  private void readExpression(ResultSet row) throws SQLException {
+  private Optional<Hazard> ofExpression(ResultSet row) throws SQLException {
     Set<Resolution.Hazard> hazards = trees.read(row.getString(4), Set.of()).hazards();
     if (hazards.isEmpty()) {
-      return;
+      return Optional.empty();
     }
     String why =
         switch (Collections.min(hazards)) {
@@ -98,34 +112,40 @@ final class PostgresHazards {
               " converts a text to a time, and each database would read 'now' from its own clock";
           case UNKNOWN -> " may give each database another value";
         };
-    refusals.put(
-        row.getString(1),
-        row.getString(3) + why + "; store the value in a plain column with INSERT or UPDATE");
-    if (!isDefault(row.getString(1))) {
-      doubtful.add(row.getLong(2));
-    }
+    return Optional.of(
+        new Hazard(
+            row.getString(1),
+            row.getString(3) + why + "; store the value in a plain column with INSERT or UPDATE",
+            isDefault(row.getString(1)) ? null : row.getLong(2),
+            null));
   }
 
-  private void readColumn(ResultSet row) throws SQLException {
-    if (trees.containsOid(row.getLong(4))) {
-      refusals.put(
-          "column " + row.getLong(1) + " " + row.getInt(2),
-          "column "
-              + row.getString(3)
-              + " would hold an OID, which each database chooses itself; store the name as text");
+  private Optional<Hazard> ofColumn(ResultSet row) throws SQLException {
+    if (!trees.containsOid(row.getLong(4))) {
+      return Optional.empty();
     }
+    return Optional.of(
+        new Hazard(
+            "column " + row.getLong(1) + " " + row.getInt(2),
+            "column "
+                + row.getString(3)
+                + " would hold an OID, which each database chooses itself; store the name as text",
+            null,
+            null));
   }
 
-  private void readHashKey(ResultSet row) throws SQLException {
-    if (trees.containsEnum(row.getLong(3)) || trees.mentionsEnum(row.getString(4))) {
-      refusals.put(
-          "hash " + row.getLong(1),
-          "the hash of an enum depends on an OID, which each database chooses itself; partition "
-              + row.getString(2)
-              + " by list, or by the hash of another column");
-      doubtful.add(row.getLong(1));
-      hashedByOid.add(row.getString(2));
+  private Optional<Hazard> ofHashKey(ResultSet row) throws SQLException {
+    if (!trees.containsEnum(row.getLong(3)) && !trees.mentionsEnum(row.getString(4))) {
+      return Optional.empty();
     }
+    return Optional.of(
+        new Hazard(
+            "hash " + row.getLong(1),
+            "the hash of an enum depends on an OID, which each database chooses itself; partition "
+                + row.getString(2)
+                + " by list, or by the hash of another column",
+            row.getLong(1),
+            row.getString(2)));
   }
 
   private static boolean isDefault(String identifier) {

@@ -2,8 +2,9 @@ package dev.lockstep.sql.server.engine;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -51,7 +52,7 @@ final class PostgresLoadability {
   private static final String TABLES =
       PostgresCatalog.RELATIONS
           + """
-          SELECT r.oid, r.name, c.reltype, doubtful IS NOT NULL,
+          SELECT r.oid AS relation, r.name, c.reltype, doubtful IS NOT NULL,
             coalesce((SELECT tgnargs > 0 FROM pg_trigger WHERE tgrelid = r.oid AND tgname = '@'), false),
             concat_ws(' ', c.relfilenode, doubtful,
               ARRAY(SELECT attnum FROM pg_attribute WHERE attrelid = r.oid AND pg_column_size(attmissingval) > 100 ORDER BY 1),
@@ -67,46 +68,48 @@ final class PostgresLoadability {
                       'bytea', 'uuid', 'date', 'time')))
                   AND NOT (a.atttypmod IN (-1, 6)
                     AND a.atttypid = ANY ('{timestamp, timestamp[], timestamptz, timestamptz[]}'::regtype[]::oid[]))) columns
-          WHERE r.relkind = 'r' ORDER BY r.name COLLATE "C"
+          WHERE r.relkind = 'r'
           """
               .replace("@", EngineControl.OWN_SCHEMA);
 
   /** The shape changes with each definition that can make stored rows unloadable. */
-  private record Table(
-      String name, long type, boolean isDoubtful, boolean isChecked, String shape) {}
+  private record Table(long oid, String name, long type, boolean isDoubtful, String shape) {}
 
-  private final Map<Long, Table> tables = new LinkedHashMap<>();
+  private final Map<Long, Table> tables = new HashMap<>();
 
-  PostgresLoadability(Connection connection) throws SQLException {
-    PostgresCatalog.each(
-        connection,
-        TABLES,
-        row ->
-            tables.put(
-                row.getLong(1),
+  PostgresLoadability(Connection connection, CatalogRows rows) throws SQLException {
+    rows.all(
+            connection,
+            TABLES,
+            row ->
                 new Table(
+                    row.getLong(1),
                     row.getString(2),
                     row.getLong(3),
                     row.getBoolean(4),
-                    row.getBoolean(5),
-                    row.getString(6))));
+                    row.getString(6)))
+        .forEach(table -> tables.put(table.oid, table));
   }
 
   /** Makes the trigger of a doubtful table check every row. Drops one that need not any more. */
-  void adjustTriggers(JdbcConnection connection) throws SQLException {
-    for (Table table : tables.values()) {
-      if (table.isDoubtful != table.isChecked) {
-        String create =
-            "; CREATE TRIGGER %1$s AFTER INSERT OR UPDATE OR DELETE ON %2$s FOR EACH ROW EXECUTE FUNCTION %1$s.record('check')";
-        connection.run(
-            ("DROP TRIGGER IF EXISTS %1$s ON %2$s" + (table.isDoubtful ? create : ""))
-                .formatted(EngineControl.OWN_SCHEMA, table.name));
-      }
-    }
+  static void adjustTriggers(JdbcConnection connection, CatalogRows rows) throws SQLException {
+    rows.eachChanged(
+        connection.jdbc(),
+        TABLES,
+        table -> {
+          boolean isDoubtful = table.getBoolean(4);
+          if (isDoubtful != table.getBoolean(5)) {
+            String create =
+                "; CREATE TRIGGER %1$s AFTER INSERT OR UPDATE OR DELETE ON %2$s FOR EACH ROW EXECUTE FUNCTION %1$s.record('check')";
+            connection.run(
+                ("DROP TRIGGER IF EXISTS %1$s ON %2$s" + (isDoubtful ? create : ""))
+                    .formatted(EngineControl.OWN_SCHEMA, table.getString(2)));
+          }
+        });
   }
 
   /** Refuses the definition that was made since, if a checkpoint would fail to hold its outcome. */
-  void recheckChanged(JdbcConnection connection) throws SQLException {
+  void recheckChanged(JdbcConnection connection, CatalogRows rows) throws SQLException {
     PostgresCatalog.each(
         connection.jdbc(),
         "SELECT WHERE pg_my_temp_schema() <> 0",
@@ -115,21 +118,26 @@ final class PostgresLoadability {
               "temporary objects are not possible in a replicated database; use an ordinary schema",
               "0A000");
         });
-    for (Map.Entry<Long, Table> each :
-        new PostgresLoadability(connection.jdbc()).tables.entrySet()) {
-      Table before = tables.get(each.getKey());
-      Table now = each.getValue();
+    // By name, so that all replicas give the same reason.
+    Map<String, Table> changed = new TreeMap<>();
+    for (Table now : new PostgresLoadability(connection.jdbc(), rows).tables.values()) {
+      Table before = tables.get(now.oid);
       if (before == null || !before.shape.equals(now.shape)) {
-        String text = EngineControl.OWN_SCHEMA + ".bounded(ROW(t.*)::text)";
-        connection.run(
-            "SELECT count(%s) FROM ONLY %s t"
-                .formatted(
-                    now.isDoubtful
-                        ? EngineControl.OWN_SCHEMA + ".read_back(" + text + ", " + now.type + ")"
-                        : text,
-                    now.name));
-        PostgresCatalog.recheckRows(connection.jdbc(), now.name::equals);
+        changed.put(now.name, now);
       }
+    }
+    for (Table now : changed.values()) {
+      String text = EngineControl.OWN_SCHEMA + ".bounded(ROW(t.*)::text)";
+      connection.run(
+          "SELECT count(%s) FROM ONLY %s t"
+              .formatted(
+                  now.isDoubtful
+                      ? EngineControl.OWN_SCHEMA + ".read_back(" + text + ", " + now.type + ")"
+                      : text,
+                  now.name));
+    }
+    if (!changed.isEmpty()) {
+      PostgresCatalog.recheckRows(connection.jdbc(), rows, changed::containsKey);
     }
   }
 }

@@ -6,11 +6,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 import org.postgresql.jdbc.PgResultSet;
 
@@ -18,35 +16,35 @@ import org.postgresql.jdbc.PgResultSet;
  * What the SQL rules need beside the {@link DatabaseSchema}.
  *
  * @param views their qualified names
+ * @param sequences the same
  * @param types the qualified names of the application's, by OID
  * @param hasIntervals whether a column or a constraint involves an interval
  */
 @NullMarked
-record PostgresNames(Set<String> views, Map<Integer, String> types, boolean hasIntervals) {
-  static final PostgresNames NONE = new PostgresNames(Set.of(), Map.of(), false);
+record PostgresNames(
+    Set<String> views, Set<String> sequences, Map<Integer, String> types, boolean hasIntervals) {
+  static final PostgresNames NONE = new PostgresNames(Set.of(), Set.of(), Map.of(), false);
 
   private static final String INTERVALS =
       """
-      SELECT WHERE EXISTS (SELECT FROM pg_attribute WHERE attrelid >= 16384 AND atttypid IN (1186, 1187))
-        OR EXISTS (SELECT FROM pg_type WHERE typbasetype IN (1186, 1187))
-        OR EXISTS (SELECT FROM pg_range WHERE rngsubtype IN (1186, 1187))
-        OR EXISTS (SELECT FROM pg_constraint WHERE conbin::text ~ 'type 118[67] ')\
+      SELECT attrelid AS relation FROM pg_attribute WHERE attrelid >= 16384 AND atttypid IN (1186, 1187)
+      UNION ALL SELECT 0 FROM pg_type WHERE typbasetype IN (1186, 1187)
+      UNION ALL SELECT 0 FROM pg_range WHERE rngsubtype IN (1186, 1187)
+      UNION ALL SELECT conrelid FROM pg_constraint WHERE conbin::text ~ 'type 118[67] '\
       """;
 
-  static PostgresNames read(Connection connection) throws SQLException {
-    Set<String> views = new HashSet<>();
+  static PostgresNames read(Connection connection, CatalogRows rows) throws SQLException {
+    // A new table can rename the array type of another.
     Map<Integer, String> types = new HashMap<>();
-    AtomicBoolean intervals = new AtomicBoolean();
-    PostgresCatalog.each(
-        connection,
-        PostgresCatalog.RELATIONS + "SELECT name FROM r WHERE relkind = 'v'",
-        row -> views.add(row.getString(1)));
     PostgresCatalog.each(
         connection,
         "SELECT t.oid::int4, nspname, typname FROM pg_type t JOIN pg_namespace n ON n.oid = typnamespace WHERE t.oid >= 16384",
         row -> types.put(row.getInt(1), DatabaseSchema.name(row.getString(2), row.getString(3))));
-    PostgresCatalog.each(connection, INTERVALS, row -> intervals.set(true));
-    return new PostgresNames(views, types, intervals.get());
+    return new PostgresNames(
+        PostgresCatalog.names(connection, rows, 'v'),
+        PostgresCatalog.names(connection, rows, 'S'),
+        types,
+        !rows.all(connection, INTERVALS, row -> true).isEmpty());
   }
 
   /** The driver remembers a type's name from its first use, whatever has been renamed since. */

@@ -23,8 +23,8 @@ final class PostgresStoredTypes {
   private static final String SHAPES =
       PostgresCatalog.RELATIONS
           + """
-          SELECT r.oid, r.name, array_agg(shape) FROM r JOIN (
-            WITH RECURSIVE parts (whole, part) AS (%s),
+          SELECT r.oid AS relation, r.name, array_agg(shape) FROM r JOIN (
+            WITH RECURSIVE parts (whole, part, owner) AS (%s),
             uses (relation, type) AS (
               SELECT attrelid, atttypid FROM pg_attribute WHERE atttypid >= 16384
               UNION SELECT oid, reltype FROM pg_class WHERE oid IN (
@@ -74,24 +74,25 @@ final class PostgresStoredTypes {
   private final Map<Long, Table> tables = new HashMap<>();
 
   /** Reads the schema as it is now. The search path must have only the catalogue. */
-  PostgresStoredTypes(Connection connection) throws SQLException {
-    PostgresCatalog.each(
-        connection,
-        SHAPES,
-        row ->
-            tables.put(
-                row.getLong(1),
-                new Table(row.getString(2), Set.of((String[]) row.getArray(3).getArray()))));
+  PostgresStoredTypes(Connection connection, CatalogRows rows) throws SQLException {
+    rows.all(
+            connection,
+            SHAPES,
+            row ->
+                Map.entry(
+                    row.getLong(1),
+                    new Table(row.getString(2), Set.of((String[]) row.getArray(3).getArray()))))
+        .forEach(each -> tables.put(each.getKey(), each.getValue()));
   }
 
   /** Refuses a schema change made since then if it has left rows that would not load. */
-  void recheckChanged(Connection connection) throws SQLException {
+  void recheckChanged(Connection connection, CatalogRows rows) throws SQLException {
     if (tables.isEmpty()) {
       return;
     }
     // By name, so that all replicas give the same reason.
     Map<String, Long> changed = new TreeMap<>();
-    new PostgresStoredTypes(connection)
+    new PostgresStoredTypes(connection, rows)
         .tables.forEach((oid, now) -> {
           if (!now.shapes.containsAll(tables.getOrDefault(oid, now).shapes)) {
             changed.put(now.name, oid);

@@ -2,7 +2,10 @@ package dev.lockstep.sql.server.engine;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -59,29 +62,27 @@ final class PostgresTrees {
           .replace("@", EngineControl.OWN_SCHEMA)
           .formatted(String.join(",", PostgresControl.FIXED_BY_SETTINGS));
 
-  /** Each type with each type of which it directly consists. */
+  /**
+   * Each type with each type of which it directly consists, and the relation whose rows it holds.
+   */
   static final String PARTS =
       """
-      SELECT oid, CASE typtype WHEN 'd' THEN typbasetype ELSE typelem END FROM pg_type
-      UNION ALL SELECT rngtypid, rngsubtype FROM pg_range
-      UNION ALL SELECT (to_jsonb(r) ->> 'rngmultitypid')::oid, rngsubtype FROM pg_range r
-      UNION ALL SELECT c.reltype, a.atttypid FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid
+      SELECT t.oid, CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.typelem END, coalesce(e.typrelid, 0) AS relation
+        FROM pg_type t LEFT JOIN pg_type e ON e.oid = t.typelem WHERE t.typtype = 'd' OR t.typelem <> 0
+      UNION ALL SELECT rngtypid, rngsubtype, 0 FROM pg_range
+      UNION ALL SELECT (to_jsonb(r) ->> 'rngmultitypid')::oid, rngsubtype, 0 FROM pg_range r
+      UNION ALL SELECT c.reltype, a.atttypid, c.oid FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid
         WHERE a.attnum > 0 AND c.reltype <> 0\
       """;
 
-  /** Each type that is or contains a time, an enum, or the number of an object; and each text. */
+  /** Each type that is a time, an enum, the number of an object, or a text. */
   private static final String TYPES =
       """
-      WITH RECURSIVE parts (whole, part) AS (%s),
-      has (type, kind) AS (
-        SELECT oid, CASE WHEN typtype = 'e' THEN 'enum' WHEN typcategory = 'D' THEN 'time'
-          WHEN typcategory = 'S' THEN 'text' ELSE 'oid' END
-        FROM pg_type WHERE typtype = 'e' OR typcategory IN ('D', 'S') OR oid < 16384
-          AND typname ~ '^(reg(?!config|dictionary)|aclitem)'
-        UNION SELECT whole, kind FROM parts JOIN has ON part = type WHERE whole IS NOT NULL)
-      SELECT type, kind FROM has\
-      """
-          .formatted(PARTS);
+      SELECT oid, CASE WHEN typtype = 'e' THEN 'enum' WHEN typcategory = 'D' THEN 'time'
+          WHEN typcategory = 'S' THEN 'text' ELSE 'oid' END, 0::oid AS relation
+      FROM pg_type WHERE typtype = 'e' OR typcategory IN ('D', 'S') OR oid < 16384
+          AND typname ~ '^(reg(?!config|dictionary)|aclitem)'\
+      """;
 
   private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\.");
   private static final Pattern NODE = Pattern.compile("\\{(\\w+)");
@@ -116,13 +117,25 @@ final class PostgresTrees {
    *
    * @param functions from {@link #functions}
    */
-  PostgresTrees(Connection connection, Map<Long, Boolean> functions) throws SQLException {
+  PostgresTrees(Connection connection, CatalogRows rows, Map<Long, Boolean> functions)
+      throws SQLException {
     this.functions = functions;
     Map<String, Set<Long>> kinds = Map.of("time", times, "enum", enums, "oid", oids, "text", texts);
-    PostgresCatalog.each(
-        connection,
-        TYPES,
-        row -> Objects.requireNonNull(kinds.get(row.getString(2))).add(row.getLong(1)));
+    Map<Long, List<Long>> wholes = new HashMap<>();
+    rows.all(connection, PARTS, row -> Map.entry(row.getLong(2), row.getLong(1)))
+        .forEach(each ->
+            wholes.computeIfAbsent(each.getKey(), part -> new ArrayList<>()).add(each.getValue()));
+    // A type counts as what it contains.
+    for (Map.Entry<String, Long> each :
+        rows.all(connection, TYPES, row -> Map.entry(row.getString(2), row.getLong(1)))) {
+      Set<Long> found = Objects.requireNonNull(kinds.get(each.getKey()));
+      for (Deque<Long> open = new ArrayDeque<>(List.of(each.getValue())); !open.isEmpty(); ) {
+        Long type = open.pop();
+        if (type != 0 && found.add(type)) {
+          open.addAll(wholes.getOrDefault(type, List.of()));
+        }
+      }
+    }
   }
 
   /** What no schema change alters. */

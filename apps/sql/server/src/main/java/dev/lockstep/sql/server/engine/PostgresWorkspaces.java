@@ -12,8 +12,8 @@ public final class PostgresWorkspaces {
   /** Whether a CHECK calls a function that follows a setting, or converts through text. */
   private static final String UNSTABLE_CHECKS =
       """
-      SELECT FROM pg_constraint WHERE contype = 'c' AND oid >= 16384 AND (conbin::text ~ 'COERCEVIAIO' OR EXISTS (
-        SELECT FROM regexp_matches(conbin::text, 'funcid (\\d+)', 'g') m JOIN pg_proc p ON p.oid = m[1]::oid WHERE provolatile <> 'i')) LIMIT 1\
+      SELECT conrelid AS relation FROM pg_constraint WHERE contype = 'c' AND oid >= 16384 AND (conbin::text ~ 'COERCEVIAIO' OR EXISTS (
+        SELECT FROM regexp_matches(conbin::text, 'funcid (\\d+)', 'g') m JOIN pg_proc p ON p.oid = m[1]::oid WHERE provolatile <> 'i'))\
       """;
 
   private final PostgresEngine engine;
@@ -36,9 +36,8 @@ public final class PostgresWorkspaces {
   }
 
   /** The schema has changed. */
-  void refresh(Connection connection) throws SQLException {
-    hasUnstableChecks = false;
-    PostgresCatalog.each(connection, UNSTABLE_CHECKS, row -> hasUnstableChecks = true);
+  void refresh(Connection connection, CatalogRows rows) throws SQLException {
+    hasUnstableChecks = !rows.all(connection, UNSTABLE_CHECKS, row -> true).isEmpty();
     applier.close();
   }
 
