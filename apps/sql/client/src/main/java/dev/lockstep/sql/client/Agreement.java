@@ -50,6 +50,10 @@ final class Agreement {
   private static final int PROBES = 2;
 
   private static final int PROBES_WHILE_WAITING = 12;
+
+  /** How often in a row the master may claim a lock that is in its way at a pin. */
+  private static final int CLAIMS_MAX = 4;
+
   private static final Set<String> LOCK_FAILURES = Set.of("55P03", "40P01");
   private static final byte[] UNKNOWN = new byte[0];
 
@@ -73,6 +77,7 @@ final class Agreement {
   private int differences;
   private long firstDifferenceNanos;
   private int standstills;
+  private int claims;
   private boolean skips;
   private @Nullable List<Integer> lastWinners;
 
@@ -201,7 +206,7 @@ final class Agreement {
       if (!placement.isAnswer(member, reply, deadline) || reply == null) {
         return null;
       } else if (!(metLock && reply.state() == State.BLOCKED) && !isSame(lead, hash, reply)) {
-        return afterDifferenceOrNull(members, version);
+        return afterDifferenceOrNull(members, version, reply.state() == State.BLOCKED);
       }
       endorsements.put(member, reply.endorsement());
     }
@@ -217,8 +222,11 @@ final class Agreement {
             && lead.notes().equals(other.notes());
   }
 
-  private @Nullable Agreed afterDifferenceOrNull(List<Integer> members, long version)
-      throws SQLException {
+  /**
+   * @param isClaimed whether the master has passed a lock that another member has met
+   */
+  private @Nullable Agreed afterDifferenceOrNull(
+      List<Integer> members, long version, boolean isClaimed) throws SQLException {
     placement.send(placement.holders(), new Rewind(false));
     firstDifferenceNanos = differences++ == 0 ? System.nanoTime() : firstDifferenceNanos;
     long nanos = System.nanoTime() - firstDifferenceNanos;
@@ -230,6 +238,13 @@ final class Agreement {
           togetherOrNull(asksAll ? placement.candidates(deadline) : members, members, version);
       if (agreed != null) {
         return agreed;
+      }
+      // A master that hides a deadlock would keep it up, since no other replica knows who waits.
+      Reply own = conversation.replyOf(members.getFirst());
+      claims = isClaimed && own != null && own.state() == State.BLOCKED ? claims + 1 : 0;
+      if (claims >= CLAIMS_MAX && nanos > placement.patienceNanos()) {
+        claims = 0;
+        placement.shun(members.getFirst());
       }
       placement.send(placement.holders(), new Rewind(false));
     }

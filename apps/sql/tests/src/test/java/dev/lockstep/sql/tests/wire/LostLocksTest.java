@@ -3,7 +3,9 @@ package dev.lockstep.sql.tests.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.sql.message.Ordering;
 import dev.lockstep.sql.message.SessionMessage;
+import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.testkit.LocalSqlCluster;
 import dev.lockstep.testsupport.Await;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -289,6 +292,31 @@ class LostLocksTest {
       run(one, "COMMIT");
     } finally {
       group.cluster.lie(liar, answer -> answer);
+    }
+  }
+
+  @Test
+  void aMasterThatHidesADeadlockIsReplaced() throws Exception {
+    run(one, "CREATE TABLE fork (id int PRIMARY KEY)");
+    run(one, "BEGIN; INSERT INTO fork VALUES (1)");
+    run(other, "BEGIN; INSERT INTO fork VALUES (2)");
+    FutureTask<Void> first = waiting("INSERT INTO fork VALUES (1)");
+    Thread.sleep(500); // until the engine has looked for a deadlock at that one
+    StepResult done = new StepResult.Done(SqlResult.ofCount(1), Ordering.NONE);
+    // Only the master meets the deadlock.
+    UnaryOperator<SessionMessage.Answer> hiding =
+        answer ->
+            answer.result() instanceof StepResult.Failed failed
+                    && failed.failure().sqlState().equals("40P01")
+                ? new SessionMessage.Answer(
+                    answer.transaction(), answer.attempt(), answer.index(), answer.version(), done)
+                : answer;
+    group.databases.keySet().forEach(replica -> group.cluster.lie(replica, hiding));
+    try {
+      conflicts(one, "SET LOCAL statement_timeout = '30s'; INSERT INTO fork VALUES (2)");
+      Await.until("the end of the other wait", first::isDone);
+    } finally {
+      group.databases.keySet().forEach(replica -> group.cluster.lie(replica, answer -> answer));
     }
   }
 
