@@ -77,6 +77,9 @@ final class Workspaces implements AutoCloseable {
     private @Nullable WorkspaceTask running;
     private boolean hasThread;
 
+    /** Whether the order has passed the pin of its snapshot, which may be gone since. */
+    private boolean wasPinned;
+
     private int pinnedAttempt;
     private long pinnedVersion;
     private int attempt;
@@ -338,9 +341,7 @@ final class Workspaces implements AutoCloseable {
       } else if (!waits && now != null) {
         Header header = request.header();
         boolean awaitsSnapshot =
-            header.isPinned()
-                && slot.workspace.snapshot() == Header.NO_SNAPSHOT
-                && now.version() <= header.snapshot();
+            header.isPinned() && !slot.wasPinned && now.version() <= header.snapshot();
         boolean isBehind =
             request.work() instanceof Run run
                 && (run.turn() == Turn.TOGETHER
@@ -561,6 +562,7 @@ final class Workspaces implements AutoCloseable {
       slot = slot == null ? add(key) : slot;
 
       slot.workspace.pin(version);
+      slot.wasPinned = true;
     }
   }
 
