@@ -36,7 +36,8 @@ final class Explanation {
   private final boolean mayAbort;
 
   /**
-   * @param mayAbort whether the master has changed, so that any transaction may fail with 40001
+   * @param mayAbort whether the master has changed or sessions were ended, so that any transaction
+   *     may fail with 40001
    */
   Explanation(Sessions plain, Schedule schedule, History history, boolean mayAbort) {
     this.plain = plain;
@@ -51,7 +52,10 @@ final class Explanation {
     } else if (repeats(history.answers(), Set.of())) {
       return Kind.SAME;
     }
-    Set<Integer> aborted = sessions(answer -> mayAbort && answer.failsWith("40001"));
+    // One that rolls back may never hear that it has lost its locks.
+    Set<Integer> aborted =
+        sessions(answer ->
+            mayAbort && (answer.failsWith("40001") || answer.step().sql().equals("ROLLBACK")));
     List<Answer> others =
         history.answers().stream()
             .filter(answer -> !aborted.contains(answer.step().session()))

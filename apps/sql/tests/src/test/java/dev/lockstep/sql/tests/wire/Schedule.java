@@ -24,6 +24,8 @@ record Schedule(long seed, String level, int sessions, List<Step> steps) {
       CREATE TABLE part (id int PRIMARY KEY, item int REFERENCES item ON DELETE CASCADE);
       CREATE TABLE total (id int PRIMARY KEY, parts int);
       CREATE TABLE copy (n int);
+      CREATE TABLE ticket (id serial PRIMARY KEY, n int);
+      CREATE TABLE bulk (n int, padding text);
       CREATE VIEW items AS SELECT * FROM item;
       CREATE TABLE gate (n int PRIMARY KEY);
       INSERT INTO gate VALUES (1);
@@ -41,7 +43,7 @@ record Schedule(long seed, String level, int sessions, List<Step> steps) {
       EXCEPTION WHEN unique_violation THEN RETURN false;
       END $$;
       CREATE FUNCTION reset() RETURNS int LANGUAGE sql AS $$
-        DELETE FROM item; DELETE FROM copy; DELETE FROM total;
+        DELETE FROM item; DELETE FROM copy; DELETE FROM total; DELETE FROM ticket;
         INSERT INTO item VALUES (1, 10, 1), (2, 20, 2);
         INSERT INTO total VALUES (1, 0);
         INSERT INTO part VALUES (1, 1) RETURNING id $$\
@@ -50,7 +52,8 @@ record Schedule(long seed, String level, int sessions, List<Step> steps) {
   static final String ROWS =
       """
       SELECT r FROM (SELECT 'item' || t::text FROM item t UNION ALL SELECT 'part' || t::text FROM part t
-        UNION ALL SELECT 'total' || t::text FROM total t UNION ALL SELECT 'copy' || t::text FROM copy t) s (r) ORDER BY r\
+        UNION ALL SELECT 'total' || t::text FROM total t UNION ALL SELECT 'copy' || t::text FROM copy t
+        UNION ALL SELECT 'ticket' || n FROM ticket UNION ALL SELECT 'bulk' || n FROM bulk) s (r) ORDER BY r\
       """;
 
   /** K is a key that exists at first, N one that does not, A either, and V a value. */
@@ -92,6 +95,23 @@ record Schedule(long seed, String level, int sessions, List<Step> steps) {
           "LOCK TABLE item IN SHARE MODE",
           "LOCK TABLE copy IN EXCLUSIVE MODE");
 
+  /**
+   * The values differ from PostgreSQL's by their gaps. One that is given twice fails its statement.
+   */
+  private static final List<String> DRAWING =
+      List.of(
+          "INSERT INTO ticket (n) VALUES (V)",
+          "INSERT INTO ticket (n) VALUES (V) RETURNING id = currval('ticket_id_seq')",
+          "INSERT INTO ticket (n) SELECT n FROM item WHERE id = K FOR SHARE",
+          "SELECT setval('ticket_id_seq', nextval('ticket_id_seq') + V) > 0",
+          "ALTER TABLE ticket ALTER n SET DEFAULT V");
+
+  /** One long row makes a statement large. */
+  private static final List<String> LARGE =
+      List.of(
+          "INSERT INTO bulk VALUES (V, repeat('0123456789', 2600000))",
+          "INSERT INTO bulk SELECT n, repeat('0123456789', 2600000) FROM item WHERE id = K");
+
   /** Their results tell of other sessions' locks, which no serial order has. */
   private static final List<String> PEEKING =
       List.of(
@@ -106,9 +126,9 @@ record Schedule(long seed, String level, int sessions, List<Step> steps) {
   record Step(int index, int session, String sql) {}
 
   /**
-   * A negative seed also draws definitions and locks on tables. It runs at READ COMMITTED, where
-   * they cause no 40001, and in transactions, because a query with auto-commit does not wait for
-   * them.
+   * A negative seed also draws definitions, locks on tables, sequences and large statements. It
+   * runs at READ COMMITTED, where they cause no 40001, and in transactions, because a query with
+   * auto-commit does not wait for them.
    */
   static Schedule draw(long seed) {
     Random random = new Random(new SplittableRandom(seed).nextLong());
@@ -154,12 +174,17 @@ record Schedule(long seed, String level, int sessions, List<Step> steps) {
   private static String statement(Random random, String level, boolean defines) {
     List<String> from =
         defines && random.nextInt(5) < 2
-            ? AROUND_DEFINITIONS
+            ? aroundDefinitions(random)
             : !level.equals(SERIALIZABLE) && random.nextInt(7) == 0 ? PEEKING : STATEMENTS;
     return from.get(random.nextInt(from.size()))
         .replaceAll("\\bK\\b", "" + (random.nextInt(3) == 0 ? 2 : 1))
         .replaceAll("\\bN\\b", "" + (random.nextInt(3) == 0 ? 4 : 3))
         .replaceAll("\\bA\\b", "" + (1 + random.nextInt(3)))
         .replaceAll("\\bV\\b", "" + (1 + random.nextInt(9)));
+  }
+
+  private static List<String> aroundDefinitions(Random random) {
+    int kind = random.nextInt(12);
+    return kind == 0 ? LARGE : kind < 4 ? DRAWING : AROUND_DEFINITIONS;
   }
 }

@@ -10,6 +10,7 @@ import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.testkit.LocalSqlCluster;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,11 +37,18 @@ class SchedulesTest {
 
   @TempDir Path folder;
 
-  /** What happens to the master in the middle of a schedule. */
+  /**
+   * Of the engines' transactions, only those of clients write within a savepoint, but for scripts.
+   */
+  private static final String END_SESSIONS =
+      "SELECT pg_terminate_backend(pid) FROM pg_locks WHERE locktype = 'transactionid' AND granted GROUP BY pid HAVING count(*) > 1";
+
+  /** What happens in the middle of a schedule, to the master or to the sessions that write. */
   private enum Fault {
     NONE,
     LIES,
-    DIES
+    DIES,
+    SESSIONS_END
   }
 
   @Test
@@ -102,14 +110,16 @@ class SchedulesTest {
       for (long seed : seeds.toArray()) {
         Schedule schedule = Schedule.draw(seed);
         Fault fault =
-            replicas == 1
-                ? Fault.NONE
-                : seed % 150 == 0 ? Fault.DIES : seed % 50 == 0 ? Fault.LIES : Fault.NONE;
+            seed % 10 == 5
+                ? Fault.SESSIONS_END
+                : replicas == 1
+                    ? Fault.NONE
+                    : seed % 150 == 0 ? Fault.DIES : seed % 50 == 0 ? Fault.LIES : Fault.NONE;
         Sessions.History history = run(group, front, schedule, fault);
         Explanation.Kind kind =
             new Explanation(plain, schedule, history, fault != Fault.NONE).find();
         counts.merge(schedule.level() + " " + kind, 1, Integer::sum);
-        counts.merge("master " + fault, 1, Integer::sum);
+        counts.merge("fault " + fault, 1, Integer::sum);
         history.answers().stream()
             .filter(answer -> answer.done() > answer.sent())
             .forEach(answer -> counts.merge("waits", 1, Integer::sum));
@@ -132,6 +142,14 @@ class SchedulesTest {
       throws Exception {
     if (fault == Fault.NONE) {
       return front.run(schedule, step -> {});
+    } else if (fault == Fault.SESSIONS_END) {
+      return front.run(
+          schedule,
+          step -> {
+            if (step == schedule.steps().size() / 2) {
+              group.databases.values().forEach(SchedulesTest::endSessions);
+            }
+          });
     }
     int master = master(group);
     try {
@@ -150,6 +168,14 @@ class SchedulesTest {
         group.cluster.restart(master);
         awaitAllReplicas(group);
       }
+    }
+  }
+
+  private static void endSessions(String database) {
+    try (Connection direct = DriverManager.getConnection(database)) {
+      direct.createStatement().execute(END_SESSIONS);
+    } catch (SQLException e) {
+      throw new IllegalStateException(e);
     }
   }
 

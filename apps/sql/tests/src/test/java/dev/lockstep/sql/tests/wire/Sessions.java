@@ -99,6 +99,7 @@ final class Sessions implements AutoCloseable {
       execute(session, "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL " + wanted);
     }
     level = wanted;
+    assertThat(execute(0, "DELETE FROM bulk")).hasSize(1); // too much for a function
     assertThat(execute(0, "SELECT reset()")).isEqualTo("[1]");
     answers.clear();
     sent = 0;
