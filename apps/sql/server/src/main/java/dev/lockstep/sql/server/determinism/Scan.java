@@ -197,7 +197,9 @@ final class Scan {
     }
     if (policy.action() == FunctionPolicy.Action.REFUSE) {
       boolean pseudo = !column && !tokens.is(at, "_ROWID_", "ROWNUM");
-      if (pseudo && names.checksPseudoColumns()) {
+      boolean namesTable =
+          tokens.is(at, "TABLEOID") && tokens.is(at + 1, "::") && tokens.is(at + 2, "REGCLASS");
+      if (pseudo && names.checksPseudoColumns() && !namesTable) {
         refuse(tokens.get(at).text(), policy.advice());
       } else if (pseudo) {
         traits.add(Trait.LOCAL);
