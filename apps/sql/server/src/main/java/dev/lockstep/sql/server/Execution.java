@@ -169,7 +169,11 @@ final class Execution {
     }
     Analysis analysis = step.analyses().getFirst();
     SqlStatement statement = step.statements().getFirst();
-    if (analysis.summing() == null || statement.keys().wanted()) {
+    // Its sum is that of the rows' texts, which must not depend on a replica's rules for time
+    // zones.
+    if (analysis.summing() == null
+        || statement.keys().wanted()
+        || database.engine().control().affectsRows(settings)) {
       return null;
     }
     PostgresWorkspace.Sum sum =

@@ -151,7 +151,7 @@ final class RowStatement {
       if (recording != null && !recording.hasRows()) {
         if (!mayBeLogged || !steady.holdsSteady(engine)) {
           run.workspace.undoStatement();
-          return mayBeLogged ? null : outcome.tooLarge(engine);
+          return mayBeLogged ? null : outcome.tooLarge(engine.written());
         }
         statement =
             new LoggedStatement(
@@ -182,7 +182,7 @@ final class RowStatement {
       if (PostgresWorkspace.isTooLarge(e)
           || (run.task.stop() == WorkspaceTask.Stop.TOO_LARGE && !engine.written().isEmpty())) {
 
-        return outcome.tooLarge(engine);
+        return outcome.tooLarge(engine.written(e));
       } else if (together && kind == Engine.FailureKind.STATEMENT) {
         hasBatchFailed = true;
         return execute(step, checked, isBulk, ids, before);

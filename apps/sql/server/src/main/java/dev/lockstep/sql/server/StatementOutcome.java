@@ -121,7 +121,7 @@ final class StatementOutcome {
     byte[] encoded = effect.encode();
     if (encoded.length > (mayBeForged || statement != null ? run.bytesLeft() : run.room())) {
       run.workspace.undoStatement();
-      return tooLarge(engine);
+      return tooLarge(engine.written());
     }
     long heapBytes = effect.heapBytes(encoded.length);
     if (run.workspace.heapBytes() + heapBytes > COMMIT_HEAP_BYTES_MAX) {
@@ -173,8 +173,8 @@ final class StatementOutcome {
         .collect(Collectors.toSet());
   }
 
-  Reply tooLarge(PostgresWorkspace engine) {
-    outgrown = engine.written();
+  Reply tooLarge(Set<String> written) {
+    outgrown = written;
     run.results.clear();
     return run.failed(
         new SqlFailure(

@@ -1,7 +1,6 @@
 package dev.lockstep.sql.server.determinism;
 
 import dev.lockstep.sql.message.SqlStatement;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -55,10 +54,8 @@ public record Analysis(
 
   /** The same for an execution that is not proved deterministic. */
   Analysis unproved() {
-    Set<Trait> more = EnumSet.of(Trait.UNPROVED);
-    more.addAll(traits);
     return new Analysis(
-        plain, numbered, Mode.RECORDED, more, listed, summing, labels, locking, shape);
+        plain, numbered, Mode.RECORDED, traits, listed, summing, labels, locking, shape);
   }
 
   /** Whether it locks rows with {@code FOR UPDATE} or the like. */

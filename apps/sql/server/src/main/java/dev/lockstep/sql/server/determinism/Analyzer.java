@@ -107,7 +107,7 @@ public final class Analyzer {
    */
   public Analysis analyze(String inSchema, SqlStatement statement) throws RefusedSql {
     Analysis analysis = byText(inSchema, statement);
-    if (names.affectsRows(inSchema)) {
+    if (names.affectsChecks(inSchema)) {
       return analysis.unproved();
     }
     Shape shape = analysis.shape();

@@ -61,8 +61,13 @@ final class Names {
     return checksPseudoColumns;
   }
 
-  boolean affectsRows(String scope) {
-    return SessionScope.isOne(scope) && control.affectsRows(SessionScope.settingsOf(scope));
+  /**
+   * Whether a row may pass a CHECK under the settings of a scope, and fail it under the fixed ones.
+   */
+  boolean affectsChecks(String scope) {
+    return SessionScope.isOne(scope)
+        && control.affectsRows(SessionScope.settingsOf(scope))
+        && control.workspaces().hasUnstableChecks();
   }
 
   boolean isColumn(String name) {

@@ -29,8 +29,6 @@ public enum Trait {
   ROWS,
   /** It has a text such as 'today', which PostgreSQL may read as a time of its own clock. */
   TIME_TEXT,
-  /** The types and functions that the engine resolves do not prove it deterministic. */
-  UNPROVED,
   /**
    * It needs its session: for an advisory lock, a notification, {@code currval} or {@code SKIP
    * LOCKED}.

@@ -173,7 +173,7 @@ public final class PostgresSessionFunctions {
     used := pg_catalog.current_setting('lockstep.used');
     IF pg_catalog.set_config('lockstep.used', (used + pg_catalog.octet_length(content) + pg_catalog.octet_length(%s) + %d)::pg_catalog.text, true)::bigint
         > pg_catalog.current_setting('lockstep.room')::bigint THEN
-      RAISE assert_failure USING MESSAGE = '%s';
+      RAISE assert_failure USING MESSAGE = '%s', SCHEMA = %5$s, TABLE = %6$s;
     END IF;
     RAISE INFO USING MESSAGE = pg_catalog.current_setting('lockstep.tag') || '%c' || used,
       DETAIL = content, SCHEMA = %s, TABLE = %s, HINT = %1$s;\

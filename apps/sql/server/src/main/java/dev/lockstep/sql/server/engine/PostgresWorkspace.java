@@ -313,6 +313,18 @@ public final class PostgresWorkspace {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
+  /**
+   * The same with the table of the row for which a statement has had no room, which may be its
+   * first.
+   */
+  public Set<String> written(SQLException failure) {
+    Set<String> tables = new TreeSet<>(written());
+    if (control.layout().tables().containsKey(tableOf(failure))) {
+      tables.add(control.layout().root(tableOf(failure)));
+    }
+    return tables;
+  }
+
   /** Waits until no other transaction has written rows of these tables, and keeps it so. */
   public void lock(Set<String> tables) throws SQLException {
     lock(tables, "SHARE");

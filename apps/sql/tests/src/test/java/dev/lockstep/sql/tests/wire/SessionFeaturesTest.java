@@ -114,6 +114,35 @@ class SessionFeaturesTest {
     assertThat(Front.value(other, "SELECT n FROM counter WHERE id = 2")).isEqualTo("0");
   }
 
+  /** One long row is enough to make it large. */
+  @Test
+  void aLargeStatementRunsInTheZoneOfItsSession() throws Exception {
+    String large =
+        "INSERT INTO scan VALUES (timestamp '2024-06-02 09:00', repeat('0123456789', 2600000))";
+    run(one, "CREATE TABLE scan (at timestamptz, image text); SET TIME ZONE 'Asia/Tokyo'");
+    run(one, large);
+    assertThat(Front.value(other, "SELECT at = '2024-06-02 00:00Z' FROM scan")).isEqualTo("t");
+
+    // A checkpoint would load the row in UTC, where it does not hold.
+    run(one, "TRUNCATE scan; ALTER TABLE scan ADD CHECK (extract(hour FROM at) = 9)");
+    fails(one, large, "54000");
+    run(one, "DROP TABLE scan");
+  }
+
+  @Test
+  void aRowNamesItsPartition() throws Exception {
+    run(
+        one,
+        "CREATE TABLE shelf (n int) PARTITION BY LIST (n); CREATE TABLE shelf_1 PARTITION OF shelf DEFAULT");
+    assertThat(Front.value(one, "INSERT INTO shelf VALUES (1) RETURNING tableoid::regclass"))
+        .isEqualTo("shelf_1");
+    assertThat(Front.value(one, "SELECT s.tableoid::regclass, * FROM shelf s"))
+        .isEqualTo("shelf_1");
+    assertThat(Front.value(one, "SELECT tableoid::regclass::text, count(*) FROM shelf GROUP BY 1"))
+        .isEqualTo("shelf_1");
+    fails(one, "SELECT tableoid FROM shelf", "0A000");
+  }
+
   @Test
   void advisoryLocksWorkInAnyExpression() throws Exception {
     assertThat(
