@@ -3,6 +3,8 @@ package dev.lockstep.sql.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.sql.client.SqlClient;
+import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
@@ -228,9 +230,11 @@ abstract class LockContract extends SharedDatabase {
 
   @Test
   void transactionsThatHaveOnlyReadQueueForAHotRowWithoutAnError() throws Exception {
+    // One may lose to all others until they are done, and restarts end at half of its timeout.
+    SqlClient patient = cluster.newClient(new SqlClientSettings(30_000, 240_000, 1));
     Callable<Void> seller =
         () -> {
-          try (SqlSession own = cluster.client().openSession()) {
+          try (SqlSession own = patient.openSession()) {
             own.setAutoCommit(false);
             for (int i = 0; i < 5; i++) {
               own.execute(SqlStatement.of("select hall from concert where id = 1"));
