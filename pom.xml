@@ -127,8 +127,8 @@
     <commons-csv.version>1.14.1</commons-csv.version>
     <commons-io.version>2.22.0</commons-io.version>
     <cvss-calculator.version>1.5.1</cvss-calculator.version>
-    <!-- Parses contracts. Another version must accept the same modules. Tests compare with its interpreter. -->
-    <endive.version>1.3.1</endive.version>
+    <!-- Parses contracts. This version's interpreter wrote the stored logs, and tests compare with it. Later ones count the stack differently. -->
+    <endive.version>1.2.0</endive.version>
     <maven-artifact.version>3.10.3</maven-artifact.version>
     <!-- The protocol buffers of Fabric, and the newest gRPC; both want protobuf-java 4. -->
     <fabric-protos.version>0.3.7</fabric-protos.version>
