@@ -26,7 +26,7 @@ class DocumentedApiTest {
   private static final Path BASELINE = ROOT.resolve("checks/api-baseline.jar");
   private static final Pattern CODE = Pattern.compile("(?s)```.*?```|`[^`\n]+`");
   private static final Pattern QUALIFIED = Pattern.compile("dev\\.lockstep\\.[\\w.]+");
-  private static final Pattern TYPE = Pattern.compile("\\b[A-Z]\\w+");
+  private static final Pattern TYPE = Pattern.compile("(?<!\\w-)\\b[A-Z]\\w+");
   private static final Pattern PUBLIC = Pattern.compile("(?m)^public ");
 
   /** These pages and sections point into the source code, and teach no calls. */
