@@ -45,7 +45,8 @@ record Delivery(int warehouse, int carrier, Timestamp now) implements Work {
         sql.batch(
             "delete from new_order where no_w_id = ? and no_d_id = ? and no_o_id = ?", keys)) {
       if (count != 1) {
-        throw new SQLException("An order was delivered by two transactions", "XX000");
+        // At READ COMMITTED the engine does not report that as a conflict.
+        throw new SQLException("Another transaction has delivered the order", "40001");
       }
     }
     sql.batch(

@@ -35,7 +35,7 @@ final class SqlMigration {
   private static final String DONE =
       "The database is migrated, and each table has the rows that it had. Each replica keeps its earlier files in "
           + ASIDE
-          + ".";
+          + ".\nJDBC transactions that name no isolation level now run at SERIALIZABLE, where writers of one table conflict. Give each program the level that it needs.";
 
   private SqlMigration() {}
 

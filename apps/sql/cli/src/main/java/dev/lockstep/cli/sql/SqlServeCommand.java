@@ -9,6 +9,7 @@ import dev.lockstep.cli.web.Serving;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.http.ClientLogin;
 import dev.lockstep.sql.client.SqlClient;
+import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.wire.WireServer;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -85,15 +86,15 @@ final class SqlServeCommand implements Callable<Integer> {
       paramLabel = "read-committed|repeatable-read",
       converter = IsolationName.class,
       description =
-          "The level of transactions that name none (default: read-committed, but repeatable-read for a database made before release 0.5).")
-  private WireServer.@Nullable Isolation isolation;
+          "The level of transactions that name none (default: read-committed, but serializable for a database made before release 0.5).")
+  private @Nullable Isolation isolation;
 
-  static final class IsolationName implements ITypeConverter<WireServer.Isolation> {
+  static final class IsolationName implements ITypeConverter<Isolation> {
     @Override
-    public WireServer.Isolation convert(String text) {
+    public Isolation convert(String text) {
       return switch (text.toLowerCase(Locale.ROOT)) {
-        case "read-committed" -> WireServer.Isolation.READ_COMMITTED;
-        case "repeatable-read" -> WireServer.Isolation.REPEATABLE_READ;
+        case "read-committed" -> Isolation.READ_COMMITTED;
+        case "repeatable-read" -> Isolation.REPEATABLE_READ;
         default ->
             throw new TypeConversionException(
                 "'" + text + "' is neither read-committed nor repeatable-read");

@@ -1,11 +1,8 @@
 package dev.lockstep.sql.client;
 
-import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlCommand.Lock.Action;
-import dev.lockstep.sql.message.SqlResult;
 import java.sql.SQLException;
-import java.sql.Types;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,16 +42,6 @@ final class AdvisoryLocks {
     void order(SqlCommand lock, long deadline) throws SQLException;
   }
 
-  /** The open transaction of the session, if it has one. */
-  interface Snapshot {
-    /**
-     * Makes it show the commits of the earlier holders of a lock that was just taken.
-     *
-     * @throws SQLException {@code 40001} if the application has seen too much for that
-     */
-    void catchUp(long key) throws SQLException;
-  }
-
   /** A key in one of its two modes. */
   private record Key(long number, boolean isShared) {
     Key(AdvisoryCall call) {
@@ -88,36 +75,9 @@ final class AdvisoryLocks {
     this.onLost = onLost;
   }
 
-  /**
-   * Does what PostgreSQL does for the call.
-   *
-   * @throws SQLException {@code 57014} if the lock is not free in time, or the wait is cancelled
-   */
-  SqlResult execute(AdvisoryCall call, Snapshot snapshot, long deadline) throws SQLException {
-    boolean isNew = !holds(call);
-    Statement statement = statement(0, deadline);
-    try {
-      Boolean answer = null;
-      while (answer == null) {
-        answer = statement.answerOrNull(call.function(), call);
-      }
-      if (isNew && holds(call)) {
-        snapshot.catchUp(call.key());
-      }
-      statement.apply(List.of(call.function()));
-      return result(call, call.tries() || (call.unlocks() && !call.unlocksAll()) ? answer : "");
-    } finally {
-      statement.end();
-    }
-  }
-
   /** Grows with each call that takes or gives up a lock of the session. */
   long changes() {
     return changes;
-  }
-
-  boolean holds(AdvisoryCall call) {
-    return held.containsKey(new Key(call));
   }
 
   /**
@@ -213,14 +173,6 @@ final class AdvisoryLocks {
   private SqlCommand command(Action action, Key key) {
     SqlCommand.Lock lock = new SqlCommand.Lock(action, key.number, holder);
     return key.isShared ? new SqlCommand.SharedLock(lock) : lock;
-  }
-
-  private static SqlResult result(AdvisoryCall call, Object value) {
-    SqlColumn column =
-        value instanceof Boolean
-            ? SqlColumn.of(call.function(), Types.BOOLEAN, "bool")
-            : SqlColumn.of(call.function(), Types.OTHER, "void");
-    return SqlResult.ofValue(column, value);
   }
 
   private void pause(long millis, long deadline) throws SQLException {

@@ -1,15 +1,15 @@
 package dev.lockstep.sql.client;
 
 import dev.lockstep.sql.message.Call;
-import dev.lockstep.sql.message.CommitteeMessage.Header;
-import dev.lockstep.sql.message.CommitteeMessage.Reply;
-import dev.lockstep.sql.message.CommitteeMessage.Rewind;
-import dev.lockstep.sql.message.CommitteeMessage.Run;
-import dev.lockstep.sql.message.CommitteeMessage.State;
-import dev.lockstep.sql.message.CommitteeMessage.Turn;
 import dev.lockstep.sql.message.Endorsement;
 import dev.lockstep.sql.message.Notes;
 import dev.lockstep.sql.message.ResultHash;
+import dev.lockstep.sql.message.SessionMessage.Header;
+import dev.lockstep.sql.message.SessionMessage.Reply;
+import dev.lockstep.sql.message.SessionMessage.Rewind;
+import dev.lockstep.sql.message.SessionMessage.Run;
+import dev.lockstep.sql.message.SessionMessage.State;
+import dev.lockstep.sql.message.SessionMessage.Turn;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
 import java.nio.ByteBuffer;
@@ -60,7 +60,8 @@ final class Agreement {
   /**
    * What a call has come to.
    *
-   * @param endorsements by replica; none if it is only the master's request or conflict
+   * @param endorsements by member, valid if the call was the last; none if it is only the master's
+   *     request or conflict
    */
   record Agreed(Reply reply, Map<Integer, Endorsement> endorsements) {}
 
@@ -99,16 +100,22 @@ final class Agreement {
   /**
    * Reaches it.
    *
-   * @param version that covers all commits which the statement must see
+   * @param version that covers all commits which the statement must see, or -1 to find that out
    * @param takesConflict whether the caller begins anew after a conflict, which then needs no
    *     confirmation
    */
   Agreed reach(long version, boolean takesConflict) throws SQLException {
     long floor = version;
     long known = version;
+    List<Integer> covered = List.of();
     placement.forgive();
     while (true) {
       List<Integer> members = placement.members(deadline);
+      if (version < 0 && !members.equals(covered)) {
+        covered = members;
+        floor = route.client().committee().floor(members, route.group(), deadline);
+        known = floor;
+      }
       int master = members.get(0);
       long since = System.nanoTime();
       Reply lead = leadOrNull(members, floor);
@@ -130,6 +137,7 @@ final class Agreement {
                 .version();
         if (ordered < known) {
           placement.forgive();
+          route.client().committee().noteBadReport();
         }
         known = ordered;
         floor = ordered;
@@ -156,7 +164,7 @@ final class Agreement {
   private boolean isPossible(Reply reply) {
     return reply.state() == State.DONE
         && (!reply.notes().question().isEmpty()
-            || MasterAnswers.isPossible(reply.result(), call.step(), false));
+            || MasterAnswers.isPossible(reply.result(), call.step()));
   }
 
   /**
@@ -261,9 +269,16 @@ final class Agreement {
       throws SQLException {
     List<Integer> ready = new ArrayList<>();
     for (int replica : asked) {
-      if (members.contains(replica) || placement.restore(replica, deadline)) {
+      if (members.contains(replica) || placement.addWitness(replica, version, deadline)) {
         ready.add(replica);
       }
+    }
+    if (asked.size() > members.size()
+        && ready.size() == members.size()
+        && standstills >= RACES_BEFORE_PIN) {
+      // Nobody can say who is right, so another committee tries.
+      placement.shun(members.getFirst());
+      return null;
     }
     int attempt =
         placement.send(

@@ -1,8 +1,7 @@
 package dev.lockstep.sql.client;
 
-import dev.lockstep.sql.message.CommitteeMessage;
-import dev.lockstep.sql.message.CommitteeMessage.Inquiry;
-import dev.lockstep.sql.message.CommitteeMessage.Report;
+import dev.lockstep.sql.message.SessionMessage.Inquiry;
+import dev.lockstep.sql.message.SessionMessage.Report;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.Standing;
@@ -15,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -28,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Committee {
   private static final long INQUIRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long FLOOR_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long COMPLAINT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -50,11 +49,13 @@ final class Committee {
   private final Map<Integer, Losses> losses = new ConcurrentHashMap<>();
 
   private volatile long slowUntilNanos = madeNanos;
+  private volatile long waryUntilNanos = madeNanos;
   private long turn = -1;
   private List<Integer> order = List.of();
   private long complainedNanos = madeNanos - COMPLAINT_NANOS;
 
-  private record Inquiring(Map<Integer, Standing> reports, CountDownLatch enough) {}
+  private record Inquiring(
+      List<Integer> asked, Map<Integer, Standing> reports, CountDownLatch enough) {}
 
   private record Losses(int count, long lastNanos) {}
 
@@ -66,7 +67,7 @@ final class Committee {
   void onReport(int replica, Report report) {
     Inquiring inquiring = inquiries.get(report.number());
     if (inquiring != null
-        && client.all().contains(replica)
+        && inquiring.asked.contains(replica)
         && inquiring.reports.putIfAbsent(replica, report.standing()) == null) {
       inquiring.enough.countDown();
     }
@@ -117,7 +118,7 @@ final class Committee {
     int needed = all.size() - client.faults();
     client.links().awaitConnected(all, madeNanos + CONNECT_NANOS);
     List<Standing> reports =
-        ask(all, Inquiry::new, needed, Math.min(INQUIRY_NANOS, deadline - System.nanoTime()));
+        ask(all, needed, Math.min(INQUIRY_NANOS, deadline - System.nanoTime()));
     reports.stream()
         .filter(one ->
             reports.stream()
@@ -130,14 +131,13 @@ final class Committee {
   }
 
   /** None unless enough replicas answer within the time. */
-  private List<Standing> ask(
-      List<Integer> replicas, LongFunction<CommitteeMessage> question, int needed, long nanos)
-      throws SQLException {
+  private List<Standing> ask(List<Integer> replicas, int needed, long nanos) throws SQLException {
     long number = numbers.incrementAndGet();
-    Inquiring inquiring = new Inquiring(new ConcurrentHashMap<>(), new CountDownLatch(needed));
+    Inquiring inquiring =
+        new Inquiring(replicas, new ConcurrentHashMap<>(), new CountDownLatch(needed));
     inquiries.put(number, inquiring);
     try {
-      client.links().send(replicas, question.apply(number));
+      client.links().send(replicas, new Inquiry(number));
       return inquiring.enough.await(nanos, TimeUnit.NANOSECONDS)
           ? List.copyOf(inquiring.reports.values())
           : List.of();
@@ -151,6 +151,34 @@ final class Committee {
 
   private static long[] sorted(List<Standing> reports, ToLongFunction<Standing> value) {
     return reports.stream().mapToLong(value).sorted().toArray();
+  }
+
+  /**
+   * A version that a statement's members must have. It asks only so many other replicas that they
+   * are n-f together: the correct one among those that has an acknowledged commit either reports it
+   * here, or is a member and runs the statement after it.
+   */
+  long floor(List<Integer> members, Group group, long deadline) throws SQLException {
+    int needed = client.all().size() - client.faults() - members.size();
+    List<Integer> asked =
+        candidates().stream().filter(replica -> !members.contains(replica)).limit(needed).toList();
+    if (asked.size() == needed && System.nanoTime() - waryUntilNanos > 0) {
+      List<Standing> reports =
+          ask(asked, needed, Math.min(FLOOR_NANOS, deadline - System.nanoTime()));
+      if (reports.size() == needed) {
+        return reports.stream().mapToLong(Standing::version).max().orElse(0);
+      }
+      noteBadReport();
+    }
+    return fresh(group, deadline).version();
+  }
+
+  /**
+   * A replica has reported no version, or one that the order has not reached. All are asked for a
+   * while.
+   */
+  void noteBadReport() {
+    waryUntilNanos = System.nanoTime() + SUSPICION_NANOS;
   }
 
   /** Orders a {@link SqlCommand.Pin}. */

@@ -2,12 +2,14 @@ package dev.lockstep.sql.client;
 
 import dev.lockstep.sql.message.Call;
 import dev.lockstep.sql.message.Certificate;
-import dev.lockstep.sql.message.CommitteeMessage;
-import dev.lockstep.sql.message.CommitteeMessage.Header;
-import dev.lockstep.sql.message.CommitteeMessage.Reply;
+import dev.lockstep.sql.message.DrawnId;
 import dev.lockstep.sql.message.DrawnRange;
+import dev.lockstep.sql.message.Endorsement;
 import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.Notes;
+import dev.lockstep.sql.message.SessionMessage;
+import dev.lockstep.sql.message.SessionMessage.Header;
+import dev.lockstep.sql.message.SessionMessage.Reply;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStep;
@@ -19,10 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction on the committee, with one number and at most one snapshot. Each of its statements
@@ -39,8 +39,8 @@ final class CommitteeRun {
 
   /** Answers the question of a statement. */
   interface Questions {
-    /** The call that is sent next; null if the transaction needs a newer snapshot first. */
-    @Nullable Call answer(Call call, String question) throws SQLException;
+    /** The call that is sent next. */
+    Call answer(Call call, String question) throws SQLException;
   }
 
   private final Route route;
@@ -53,13 +53,14 @@ final class CommitteeRun {
   /** Covers the commits before its beginning, until a statement has used it. */
   private long firstVersion;
 
-  private boolean isPrepared;
+  /** Empty unless the last call has prepared the transaction. */
+  private Map<Integer, Endorsement> endorsements = Map.of();
 
   private CommitteeRun(Route route, Header header, long version) {
     this.route = route;
     this.header = header;
     firstVersion = version;
-    journal = new Journal(header.transaction());
+    journal = new Journal();
     conversation = new Conversation(route.client(), header);
     placement = new Placement(route, header, journal, conversation);
   }
@@ -100,27 +101,26 @@ final class CommitteeRun {
   }
 
   /**
-   * Runs a call. If it throws or fails, the transaction is as it was. Null if the questions want a
-   * newer snapshot.
+   * Runs a call. If it throws or fails, the transaction is as it was.
    *
+   * @param bytes of its step
    * @param takesConflict see {@link Agreement#reach}
    */
-  @Nullable Outcome run(Call first, Questions questions, boolean takesConflict, long deadline)
+  Outcome run(Call first, long bytes, Questions questions, boolean takesConflict, long deadline)
       throws SQLException {
     Call call = first;
-    isPrepared = false;
+    endorsements = Map.of();
     try {
-      for (int supplies = 0; call != null; ) {
+      for (int supplies = 0; ; ) {
         Agreement.Agreed agreed =
             new Agreement(route, header, placement, conversation, call, deadline)
-                .reach(version(deadline), takesConflict);
+                .reach(version(), takesConflict);
         Reply reply = agreed.reply();
         if (!reply.asks()) {
 
           if (reply.result() instanceof StepResult.Wrote wrote) {
-            journal.add(wrote.rows(), reply.notes(), agreed.endorsements());
-
-            isPrepared = call.isLast();
+            journal.add(call, bytes, wrote.rows(), reply.notes(), agreed.endorsements().keySet());
+            endorsements = call.isLast() ? agreed.endorsements() : Map.of();
           }
           tables.addAll(reply.notes().tables());
           return new Outcome(call, reply.result().visible(), reply.notes());
@@ -133,14 +133,13 @@ final class CommitteeRun {
           call = supplied(call, reply.result(), supplies, deadline);
         }
       }
-      return null;
     } catch (SQLException e) {
       placement.rewind();
       throw e;
     }
   }
 
-  private @Nullable Call answered(Call call, String question, Questions questions, long deadline)
+  private Call answered(Call call, String question, Questions questions, long deadline)
       throws SQLException {
     if (call.isFull()) {
       throw SqlErrors.exception("54000", "the statement calls advisory lock functions too often");
@@ -159,36 +158,31 @@ final class CommitteeRun {
   private Call supplied(Call call, StepResult request, int supplies, long deadline)
       throws SQLException {
     SqlStep.Checked step = (SqlStep.Checked) call.step();
+    SqlStep inner = step.step();
+    List<DrawnRange> ranges = new ArrayList<>(step.ranges());
     try {
-      if (!(request instanceof StepResult.NeedsRanges needs)) {
-        return call.with(route.ids().supply(step, request, deadline));
+      if (request instanceof StepResult.NeedsRanges needs) {
+        ranges.removeIf(range -> needs.counts().containsKey(range.source()));
+        for (Map.Entry<String, Integer> each : needs.counts().entrySet()) {
+          int count = (int) Math.min(Integer.MAX_VALUE, (long) each.getValue() << (supplies - 1));
+          ranges.add(route.ids().range(each.getKey(), count, deadline));
+        }
+      } else {
+        List<DrawnId> ids =
+            route.ids().take(((StepResult.NeedsIds) request).sources(), supplies > 1, deadline);
+        inner =
+            inner instanceof SqlStep.Batch batch
+                ? new SqlStep.Batch(batch.statements(), ids)
+                : new SqlStep.Execute(((SqlStep.Execute) inner).statement(), ids);
       }
-      Map<String, Integer> counts = new TreeMap<>(needs.counts());
-      counts.replaceAll(
-          (source, count) -> (int) Math.min(Integer.MAX_VALUE, (long) count << (supplies - 1)));
-      List<DrawnRange> ranges =
-          new ArrayList<>(
-              ((SqlStep.Checked)
-                      route.ids().supply(step, new StepResult.NeedsRanges(counts), deadline))
-                  .ranges());
-      step.ranges().stream()
-          .filter(range -> !counts.containsKey(range.source()))
-          .forEach(ranges::add);
-      return call.with(
-          new SqlStep.Checked(step.step(), step.clockMicros(), step.rowBytesMax(), ranges));
+      return call.with(new SqlStep.Checked(inner, step.rowBytesMax(), ranges));
     } catch (SQLTransactionRollbackException e) {
-
       return call; // a definition has moved the sequence, and the master will name it anew
     }
   }
 
-  private long version(long deadline) throws SQLException {
-    long version =
-        header.isPinned()
-            ? header.snapshot()
-            : firstVersion >= 0
-                ? firstVersion
-                : route.client().committee().fresh(route.group(), deadline).version();
+  private long version() {
+    long version = header.isPinned() ? header.snapshot() : firstVersion;
     firstVersion = -1;
     return version;
   }
@@ -196,6 +190,7 @@ final class CommitteeRun {
   /** Undoes the effects after so many. */
   void rollBackTo(int count) {
     if (journal.truncate(count)) {
+      endorsements = Map.of();
       placement.rewind();
     }
   }
@@ -207,16 +202,16 @@ final class CommitteeRun {
       return;
     }
     try {
-      if (!isPrepared) {
+      if (endorsements.isEmpty()) {
         conversation.cancel(false);
-        placement.prepare(deadline);
+        endorsements = placement.prepare(deadline);
       }
       SqlReply reply =
           route
               .group()
               .publish(
                   new SqlCommand.Publish(
-                      journal.certificate(0, journal.count()),
+                      new Certificate(header.transaction(), journal.effects(), endorsements),
                       List.copyOf(tables),
                       journal.defines()),
                   deadline);
@@ -242,9 +237,7 @@ final class CommitteeRun {
   void abandon() {
     conversation.cancel(true);
     conversation.sendUnanswered(
-        route.client().all(),
-        new CommitteeMessage.Position(0, Certificate.start(), List.of()),
-        new CommitteeMessage.End(true));
+        route.client().all(), SessionMessage.Position.START, new SessionMessage.End(true));
     conversation.close();
   }
 

@@ -1,12 +1,11 @@
 package dev.lockstep.sql.client;
 
-import dev.lockstep.sql.message.CommitteeMessage.Header;
-import dev.lockstep.sql.message.CommitteeMessage.Position;
-import dev.lockstep.sql.message.CommitteeMessage.Reply;
-import dev.lockstep.sql.message.CommitteeMessage.Request;
-import dev.lockstep.sql.message.CommitteeMessage.State;
-import dev.lockstep.sql.message.CommitteeMessage.Work;
-import dev.lockstep.sql.message.SessionMessage;
+import dev.lockstep.sql.message.SessionMessage.Header;
+import dev.lockstep.sql.message.SessionMessage.Position;
+import dev.lockstep.sql.message.SessionMessage.Reply;
+import dev.lockstep.sql.message.SessionMessage.Request;
+import dev.lockstep.sql.message.SessionMessage.State;
+import dev.lockstep.sql.message.SessionMessage.Work;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,17 +41,24 @@ final class Conversation implements SessionLinks.Listener {
 
   /** Returns the attempt of the request. */
   int send(List<Integer> replicas, Position from, Work work) {
+    return send(Map.of(from, replicas), work);
+  }
+
+  /** The same for replicas that stand at different positions. */
+  int send(Map<Position, List<Integer>> replicas, Work work) {
     synchronized (this) {
       attempt++;
-      for (int replica : replicas) {
-        replies.remove(replica);
-        waiting.remove(replica);
-        awaited.compute(
-            replica, (key, earlier) -> client.links().isConnected(replica) ? attempt : null);
-      }
+      replicas.values().forEach(some -> some.forEach(this::expect));
     }
-    client.links().send(replicas, new Request(header, attempt, from, work));
+    replicas.forEach(
+        (from, some) -> client.links().send(some, new Request(header, attempt, from, work)));
     return attempt;
+  }
+
+  private void expect(int replica) {
+    replies.remove(replica);
+    waiting.remove(replica);
+    awaited.compute(replica, (_, _) -> client.links().isConnected(replica) ? attempt : null);
   }
 
   /** For an end that nobody waits for. Any thread. */
@@ -122,16 +128,6 @@ final class Conversation implements SessionLinks.Listener {
       replies.put(replica, reply);
       notifyAll();
     }
-  }
-
-  @Override
-  public void onAnswer(int replica, SessionMessage.Answer answer) {
-    // It sends no such steps.
-  }
-
-  @Override
-  public void onConnected(int replica) {
-    // It sends nothing to a replica without a connection.
   }
 
   @Override

@@ -215,19 +215,6 @@ final class Group {
     }
   }
 
-  /** Whether a snapshot misses commits that an advisory lock guards. */
-  boolean isStale(SqlCommand.CheckLock check, long deadline) throws SQLException {
-    try {
-      awaitAnswer(order(check), deadline);
-      return false;
-    } catch (SQLException e) {
-      if (!"40001".equals(e.getSQLState())) {
-        throw e;
-      }
-      return true;
-    }
-  }
-
   /** A question to one replica; see {@link ServiceProxy#askOne}. */
   CompletableFuture<byte[]> askOne(int replica, byte[] query) {
     return proxy.askOne(replica, query);

@@ -4,108 +4,127 @@ import dev.lockstep.sql.message.DrawnId;
 import dev.lockstep.sql.message.DrawnRange;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.message.SqlStep;
-import dev.lockstep.sql.message.StepResult;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 
 /**
- * Values of sequences and identity columns that were reserved for this client. It reserves more at
- * a time the more it draws, up to a limit; what it does not use leaves gaps.
+ * Reserves values of sequences and identity columns. While no other program draws from a sequence,
+ * it reserves some ahead; see {@link DrawnId#lease}. Safe for any number of threads.
  */
 final class IdBlocks {
-  /** What it reserves at a time. */
-  private static final int RESERVE_MAX = 1000;
+  /** It reserves one value ahead for so many that it has drawn in a row, which bounds the gaps. */
+  private static final int DRAWN_PER_SPARE = 32;
 
+  /** Guarded by its monitor. */
   private static final class Block {
+    private long lease;
     private long next;
     private long increment;
     private int left;
-    private int size;
+
+    /** Under this lease. */
+    private long drawn;
+
+    void set(SqlReply.Reserved reserved, int count, int spare) {
+      drawn = (lease == reserved.lease() ? drawn : 0) + count;
+      lease = reserved.lease();
+      increment = reserved.increment();
+      next = reserved.first() + count * increment;
+      left = spare;
+    }
   }
 
   private final Group group;
   private final int sizeMax;
-  private final Map<String, Block> blocks = new HashMap<>();
+  private final long holder;
+  private final Map<String, Block> blocks = new ConcurrentHashMap<>();
 
-  IdBlocks(Group group, int sizeMax) {
+  IdBlocks(Group group, int sizeMax, long holder) {
     this.group = group;
     this.sizeMax = sizeMax;
+    this.holder = holder;
   }
 
-  /** One value for each source. */
-  List<DrawnId> take(List<String> sources, long deadline) throws SQLException {
-    if (sizeMax == 1) {
-      return take(sources, new HashMap<>(), deadline);
-    }
-    synchronized (this) {
-      return take(sources, blocks, deadline);
-    }
-  }
-
-  private List<DrawnId> take(List<String> sources, Map<String, Block> from, long deadline)
-      throws SQLException {
-    Map<String, Integer> wanted = new HashMap<>();
-    sources.forEach(source -> wanted.merge(source, 1, Integer::sum));
+  /**
+   * One value for each source.
+   *
+   * @param wereRefused whether the statement has had values before, whose lease may have ended
+   */
+  List<DrawnId> take(List<String> sources, boolean wereRefused, long deadline) throws SQLException {
+    Map<String, Iterator<DrawnId>> taken = new HashMap<>();
     List<DrawnId> values = new ArrayList<>();
     for (String source : sources) {
-      Block block = from.computeIfAbsent(source, name -> new Block());
-      if (block.left == 0) {
-        block.size = block.size == 0 ? 1 : Math.min(sizeMax, block.size * 2);
-        int count = Math.min(RESERVE_MAX, Math.max(block.size, wanted.get(source)));
-        SqlReply.Reserved reserved = reserve(source, count, deadline);
-        block.next = reserved.first();
-        block.increment = reserved.increment();
-        block.left = count;
+      if (!taken.containsKey(source)) {
+        int count = Collections.frequency(sources, source);
+        taken.put(source, take(source, count, wereRefused, deadline).iterator());
       }
-      values.add(new DrawnId(source, block.next));
-      block.next += block.increment;
-      block.left--;
-      wanted.merge(source, -1, Integer::sum);
+      values.add(taken.get(source).next());
     }
     return values;
   }
 
-  /** The step with the values that the master has asked for. */
-  SqlStep supply(SqlStep step, StepResult request, long deadline) throws SQLException {
-    if (step instanceof SqlStep.Checked checked
-        && request instanceof StepResult.NeedsRanges needs) {
-      List<DrawnRange> ranges = new ArrayList<>();
-      for (Map.Entry<String, Integer> each : needs.counts().entrySet()) {
-        ranges.add(
-            new DrawnRange(
-                each.getKey(),
-                reserve(each.getKey(), each.getValue(), deadline).first(),
-                each.getValue()));
+  private List<DrawnId> take(String source, int count, boolean wereRefused, long deadline)
+      throws SQLException {
+    Block block = blocks.computeIfAbsent(source, _ -> new Block());
+    synchronized (block) {
+      if (!wereRefused && block.left >= count) {
+        List<DrawnId> values = values(source, block.next, block.increment, count, block.lease);
+        block.next += count * block.increment;
+        block.left -= count;
+        block.drawn += count;
+        return values;
       }
-      return new SqlStep.Checked(
-          checked.step(), checked.clockMicros(), checked.rowBytesMax(), ranges);
-    } else if (step instanceof SqlStep.Checked checked) {
-      return new SqlStep.Checked(
-          supply(checked.step(), request, deadline),
-          checked.clockMicros(),
-          checked.rowBytesMax(),
-          checked.ranges());
+      // Other sessions wait only for a reservation that can serve them too.
+      int spare = (int) Math.min(sizeMax, block.drawn / DRAWN_PER_SPARE) - count;
+      if (!wereRefused && spare > 0) {
+        SqlReply.Reserved reserved = reserve(source, count + spare, deadline);
+        block.set(reserved, count, spare);
+        return values(source, reserved.first(), reserved.increment(), count, DrawnId.FRESH);
+      }
     }
-    List<DrawnId> ids = take(((StepResult.NeedsIds) request).sources(), deadline);
-    return step instanceof SqlStep.Batch batch
-        ? new SqlStep.Batch(batch.statements(), ids)
-        : new SqlStep.Execute(((SqlStep.Execute) step).statement(), ids);
+    SqlReply.Reserved reserved = exactly(source, count, deadline);
+    return values(source, reserved.first(), reserved.increment(), count, DrawnId.FRESH);
+  }
+
+  private static List<DrawnId> values(
+      String source, long first, long increment, int count, long lease) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> new DrawnId(source, first + i * increment, lease))
+        .toList();
+  }
+
+  /** Values that a statement draws from the engine's sequence. */
+  DrawnRange range(String source, int count, long deadline) throws SQLException {
+    return new DrawnRange(source, exactly(source, count, deadline).first(), count);
+  }
+
+  /** It drops the values that were reserved ahead, because they may be lower. */
+  private SqlReply.Reserved exactly(String source, int count, long deadline) throws SQLException {
+    SqlReply.Reserved reserved = reserve(source, count, deadline);
+    Block block = blocks.computeIfAbsent(source, _ -> new Block());
+    synchronized (block) {
+      block.set(reserved, count, 0);
+    }
+    return reserved;
   }
 
   private SqlReply.Reserved reserve(String source, int count, long deadline) throws SQLException {
-    SqlReply reply = group.call(new SqlCommand.Reserve(source, count), deadline);
+    SqlReply reply = group.call(new SqlCommand.Reserve(source, count, holder), deadline);
     if (!(reply instanceof SqlReply.Reserved reserved)) {
       throw Group.unexpected(reply);
     }
     return reserved;
   }
 
-  /** Definitions may have changed sequences. */
-  synchronized void forget() {
+  /** Definitions may have removed sequences. */
+  void forget() {
     blocks.clear();
   }
 }

@@ -1,105 +1,99 @@
 package dev.lockstep.sql.client;
 
+import dev.lockstep.sql.message.Call;
 import dev.lockstep.sql.message.Certificate;
-import dev.lockstep.sql.message.CommitteeMessage.Position;
-import dev.lockstep.sql.message.Endorsement;
 import dev.lockstep.sql.message.Notes;
+import dev.lockstep.sql.message.SessionMessage.Position;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The effects that a transaction's statements have had, with their endorsements, and its
- * savepoints. One thread at a time.
+ * The effects that a transaction's statements have had, and the members that have run them. One
+ * thread at a time.
  */
 @NullMarked
 final class Journal {
   /** What an effect takes in a certificate beside its bytes. */
   private static final int EFFECT_BYTES = 4;
 
+  /** Of the statements that it keeps for {@link #calls}. */
+  private static final long CALL_BYTES_MAX = 8 << 20;
+
   /** An effect, and what holds for the transaction up to it. */
   @SuppressWarnings("ArrayRecordComponent")
   private record Entry(
       byte[] effect,
       byte[] digest,
-      Map<Integer, Endorsement> endorsements,
+      @Nullable Call call,
       long bytes,
+      long callBytes,
       boolean publishes,
       boolean defines,
       boolean defers) {}
 
-  /** A savepoint, and how many effects came before it. */
-  record Mark(String name, int count) {}
-
-  /** Some effects, and the position at which they begin. */
-  record Piece(Position from, Certificate certificate) {}
-
-  private final long transaction;
   private final List<Entry> entries =
       new ArrayList<>(
-          List.of(new Entry(new byte[0], Certificate.start(), Map.of(), 0, false, false, false)));
-  private final List<Mark> marks = new ArrayList<>();
+          List.of(new Entry(new byte[0], Certificate.start(), null, 0, 0, false, false, false)));
 
-  Journal(long transaction) {
-    this.transaction = transaction;
-  }
+  private List<Integer> members = List.of();
+  private List<Integer> savepoints = List.of();
 
   int count() {
     return entries.size() - 1;
   }
 
-  private Entry last() {
-    return entries.get(count());
-  }
-
   long bytes() {
-    return last().bytes;
+    return entries.getLast().bytes;
   }
 
   /** Whether its commit has to be ordered. */
   boolean publishes() {
-    return last().publishes;
+    return entries.getLast().publishes;
   }
 
   /** Whether it has changed the schema. */
   boolean defines() {
-    return last().defines;
+    return entries.getLast().defines;
   }
 
   /** Whether deferred constraints have still to be checked. */
   boolean defers() {
-    return last().defers;
+    return entries.getLast().defers;
   }
 
-  /** The replicas that have run its last effect. */
-  List<Integer> endorsers() {
-    return List.copyOf(last().endorsements.keySet());
+  /** The replicas that have run its effects. */
+  List<Integer> members() {
+    return count() == 0 ? List.of() : members;
   }
 
-  List<Mark> marks() {
-    return marks;
+  /** Names the counts of effects to which it may still return. */
+  void setSavepoints(List<Integer> counts) {
+    savepoints = counts;
   }
 
   Position position() {
-    return positionAt(count());
+    return new Position(count(), entries.getLast().digest, savepoints);
   }
 
-  Position positionAt(int count) {
-    return new Position(
-        count, entries.get(count).digest, marks.stream().map(Mark::count).distinct().toList());
-  }
-
-  void add(byte[] effect, Notes notes, Map<Integer, Endorsement> endorsements) {
+  /**
+   * @param callBytes of the call's step
+   */
+  void add(Call call, long callBytes, byte[] effect, Notes notes, Collection<Integer> runBy) {
+    Entry last = entries.getLast();
+    members = List.copyOf(runBy);
     entries.add(
         new Entry(
             effect,
-            Certificate.link(last().digest, effect),
-            endorsements,
-            bytes() + effect.length + EFFECT_BYTES,
-            publishes() || notes.has(Notes.Flag.PUBLISHES),
-            defines() || notes.has(Notes.Flag.DEFINES),
+            Certificate.link(last.digest, effect),
+            last.callBytes + callBytes <= CALL_BYTES_MAX ? call : null,
+            last.bytes + effect.length + EFFECT_BYTES,
+            last.callBytes + callBytes,
+            last.publishes || notes.has(Notes.Flag.PUBLISHES),
+            last.defines || notes.has(Notes.Flag.DEFINES),
             notes.has(Notes.Flag.DEFERS)));
   }
 
@@ -110,30 +104,14 @@ final class Journal {
     return any;
   }
 
-  Certificate certificate(int from, int to) {
-    return new Certificate(
-        transaction,
-        entries.get(from).digest,
-        entries.subList(from + 1, to + 1).stream().map(Entry::effect).toList(),
-        entries.get(to).endorsements);
+  List<byte[]> effects() {
+    return entries.stream().skip(1).map(Entry::effect).toList();
   }
 
-  /**
-   * All effects, cut at the savepoints and wherever a piece of several would have more than so many
-   * bytes.
-   */
-  List<Piece> pieces(int bytesMax) {
-    Set<Integer> cuts = Set.copyOf(position().savepoints());
-    List<Piece> pieces = new ArrayList<>();
-    int from = 0;
-    for (int to = 1; to <= count(); to++) {
-      if (to == count()
-          || cuts.contains(to)
-          || entries.get(to + 1).bytes - entries.get(from).bytes > bytesMax) {
-        pieces.add(new Piece(positionAt(from), certificate(from, to)));
-        from = to;
-      }
-    }
-    return pieces;
+  /** Those that have had the effects; null if they were too long to be kept. */
+  @Nullable List<Call> calls() {
+    return entries.getLast().callBytes > CALL_BYTES_MAX
+        ? null
+        : entries.stream().skip(1).map(each -> Objects.requireNonNull(each.call)).toList();
   }
 }

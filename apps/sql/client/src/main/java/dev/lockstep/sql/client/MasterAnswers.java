@@ -12,27 +12,23 @@ final class MasterAnswers {
 
   private MasterAnswers() {}
 
-  /**
-   * Whether a result can be that of a step.
-   *
-   * @param hasIds whether the step has the values that the master asked for
-   */
-  static boolean isPossible(StepResult result, SqlStep step, boolean hasIds) {
-    if (step instanceof SqlStep.Checked checked) {
-      if (result instanceof StepResult.NeedsRanges needs) {
-        return !hasIds && !needs.counts().isEmpty() && needs.counts().size() <= IDS_MAX;
-      } else if (result instanceof StepResult.Wrote wrote) {
-        return isPossible(wrote.result(), checked.step(), true);
-      }
-      return isPossible(result, checked.step(), hasIds);
+  /** Whether a result can be that of a step. */
+  static boolean isPossible(StepResult result, SqlStep step) {
+    if (!(step instanceof SqlStep.Checked checked)) {
+      return isFinal(result, step);
     }
+    return switch (result) {
+      case StepResult.NeedsRanges needs ->
+          !needs.counts().isEmpty() && needs.counts().size() <= IDS_MAX;
+      case StepResult.NeedsIds needs ->
+          !needs.sources().isEmpty() && needs.sources().size() <= IDS_MAX;
+      default -> isFinal(result.visible(), checked.step());
+    };
+  }
+
+  private static boolean isFinal(StepResult result, SqlStep step) {
     if (result instanceof StepResult.Failed) {
       return true;
-    } else if (result instanceof StepResult.NeedsIds needs) {
-      return !hasIds
-          && (step instanceof SqlStep.Execute || step instanceof SqlStep.Batch)
-          && !needs.sources().isEmpty()
-          && needs.sources().size() <= IDS_MAX;
     } else if (step instanceof SqlStep.Batch batch) {
       return result instanceof StepResult.Batch done
           && (done.failureOrNull() == null

@@ -1,8 +1,8 @@
 package dev.lockstep.sql.client;
 
-import dev.lockstep.sql.message.CommitteeMessage.Listen;
-import dev.lockstep.sql.message.CommitteeMessage.Notified;
 import dev.lockstep.sql.message.Notification;
+import dev.lockstep.sql.message.SessionMessage.Listen;
+import dev.lockstep.sql.message.SessionMessage.Notified;
 import dev.lockstep.sql.message.SqlCommand;
 import java.sql.SQLException;
 import java.util.ArrayDeque;

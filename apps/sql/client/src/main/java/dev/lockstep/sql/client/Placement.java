@@ -1,15 +1,20 @@
 package dev.lockstep.sql.client;
 
-import dev.lockstep.sql.message.CommitteeMessage.End;
-import dev.lockstep.sql.message.CommitteeMessage.Header;
-import dev.lockstep.sql.message.CommitteeMessage.Position;
-import dev.lockstep.sql.message.CommitteeMessage.Prepare;
-import dev.lockstep.sql.message.CommitteeMessage.Reply;
-import dev.lockstep.sql.message.CommitteeMessage.Restore;
-import dev.lockstep.sql.message.CommitteeMessage.Rewind;
-import dev.lockstep.sql.message.CommitteeMessage.State;
-import dev.lockstep.sql.message.CommitteeMessage.Work;
+import dev.lockstep.sql.message.Call;
+import dev.lockstep.sql.message.Certificate;
+import dev.lockstep.sql.message.Endorsement;
+import dev.lockstep.sql.message.SessionMessage.End;
+import dev.lockstep.sql.message.SessionMessage.Header;
+import dev.lockstep.sql.message.SessionMessage.Position;
+import dev.lockstep.sql.message.SessionMessage.Prepare;
+import dev.lockstep.sql.message.SessionMessage.Reply;
+import dev.lockstep.sql.message.SessionMessage.Rewind;
+import dev.lockstep.sql.message.SessionMessage.Run;
+import dev.lockstep.sql.message.SessionMessage.State;
+import dev.lockstep.sql.message.SessionMessage.Turn;
+import dev.lockstep.sql.message.SessionMessage.Work;
 import dev.lockstep.sql.message.SqlFailure;
+import dev.lockstep.sql.message.StepResult;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +56,10 @@ final class Placement {
   private final Journal journal;
   private final Conversation conversation;
   private final Set<Integer> holders = new HashSet<>();
+
+  /** Where the holders stand that have only repeated the transaction. */
+  private final Map<Integer, Position> witnesses = new HashMap<>();
+
   private final Set<Integer> shunned = new HashSet<>();
   private final Set<Integer> gone = new HashSet<>();
   private final Map<Integer, Integer> excuses = new HashMap<>();
@@ -109,7 +119,7 @@ final class Placement {
     List<Integer> others = holders.stream().filter(replica -> !members.contains(replica)).toList();
     if (!others.isEmpty()) {
       others.forEach(holders::remove);
-      conversation.send(others, journal.positionAt(0), new Rewind(true));
+      conversation.send(others, Position.START, new Rewind(true));
     }
   }
 
@@ -141,7 +151,11 @@ final class Placement {
 
   int send(List<Integer> replicas, Work work) {
     holders.addAll(replicas);
-    return conversation.send(replicas, journal.position(), work);
+    Position own = journal.position();
+    return conversation.send(
+        replicas.stream()
+            .collect(Collectors.groupingBy(replica -> witnesses.getOrDefault(replica, own))),
+        work);
   }
 
   /**
@@ -167,51 +181,64 @@ final class Placement {
 
   /** The failure of a transaction whose effects a member lacks. */
   SQLException lostAt(int member) {
-    if (journal.endorsers().contains(member)) {
+    if (journal.members().contains(member)) {
       route.client().committee().noteLoss(member, begunNanos);
     }
     return SqlErrors.exception(LOST);
   }
 
-  /** Throws unless all members still have the transaction's locks; see {@link Prepare}. */
-  void prepare(long deadline) throws SQLException {
-    List<Integer> members = journal.endorsers();
+  /** The members' endorsements. It throws unless they all still have the transaction's locks. */
+  Map<Integer, Endorsement> prepare(long deadline) throws SQLException {
+    List<Integer> members = journal.members();
     send(members, new Prepare());
     long until = Math.min(deadline, System.nanoTime() + patienceNanos());
+    Map<Integer, Endorsement> endorsements = new HashMap<>();
     for (int member : members) {
       Reply reply = conversation.await(member, until);
       if (reply == null || reply.state() != State.DONE) {
         conversation.check(deadline);
         throw lostAt(member);
       }
+      endorsements.put(member, reply.endorsement());
     }
     members.forEach(route.client().committee()::noteKept);
+    return endorsements;
   }
 
   /**
-   * Gives a replica outside the committee the rows of the transaction, so that it can say which
-   * member is right. Returns whether it has them.
+   * Has a replica outside the committee repeat the transaction's statements, so that it can say
+   * which member is right about the next. Returns whether it has. Its effects are never committed.
    */
-  boolean restore(int replica, long deadline) throws SQLException {
-    holders.add(replica);
-    for (Journal.Piece piece : journal.pieces(route.client().group().commandBytesMax() / 2)) {
-      conversation.send(List.of(replica), piece.from(), new Restore(piece.certificate()));
+  boolean addWitness(int replica, long version, long deadline) throws SQLException {
+    List<Call> calls = journal.calls();
+    if (calls == null) {
+      return false;
+    }
+    Position position = Position.START;
+    for (Call call : calls) {
+      witnesses.put(replica, position);
+      send(List.of(replica), new Run(Turn.CONFIRM, version, new byte[0], call));
       Reply reply =
           conversation.await(replica, Math.min(deadline, System.nanoTime() + 4 * patienceNanos()));
-      if (reply == null || reply.state() != State.DONE) {
+      if (reply == null || !(reply.result() instanceof StepResult.Wrote wrote)) {
         conversation.check(deadline);
         return false;
       }
+      position =
+          new Position(
+              position.count() + 1, Certificate.link(position.digest(), wrote.rows()), List.of());
     }
+    witnesses.put(replica, position);
     return true;
   }
 
   /** The transaction goes on with these replicas, if they have run all its effects. */
   void moveTo(Collection<Integer> members) throws SQLException {
-    if (!members.containsAll(journal.endorsers())) {
+    if (!members.containsAll(journal.members())) {
       throw SqlErrors.exception(LOST);
     }
     keepOnly(members);
+    witnesses.clear();
   }
 
   /**
@@ -219,6 +246,10 @@ final class Placement {
    * locks free.
    */
   void rewind() {
+    if (journal.count() > 0) {
+      keepOnly(journal.members());
+    }
+    witnesses.clear();
     release(journal.position(), new Rewind(false));
   }
 
@@ -227,13 +258,13 @@ final class Placement {
     if (isOver) {
       return;
     }
-    Position start = journal.positionAt(0);
+
     List<Integer> unawaited = new ArrayList<>(header.isPinned() ? route.client().all() : holders);
     if (journal.count() > 0 && !mayCommit) {
       unawaited.removeAll(holders);
-      release(start, new End(false));
+      release(Position.START, new End(false));
     }
-    conversation.sendUnanswered(unawaited, start, new End(mayCommit));
+    conversation.sendUnanswered(unawaited, Position.START, new End(mayCommit));
     forget();
   }
 

@@ -1,22 +1,23 @@
 package dev.lockstep.sql.client;
 
 import dev.lockstep.sql.message.Call;
-import dev.lockstep.sql.message.Certificate;
-import dev.lockstep.sql.message.CommitteeMessage.End;
-import dev.lockstep.sql.message.CommitteeMessage.Header;
-import dev.lockstep.sql.message.CommitteeMessage.Position;
-import dev.lockstep.sql.message.CommitteeMessage.Reply;
-import dev.lockstep.sql.message.CommitteeMessage.Run;
-import dev.lockstep.sql.message.CommitteeMessage.State;
-import dev.lockstep.sql.message.CommitteeMessage.Turn;
 import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.ResultHash;
+import dev.lockstep.sql.message.SessionMessage.End;
+import dev.lockstep.sql.message.SessionMessage.Header;
+import dev.lockstep.sql.message.SessionMessage.Position;
+import dev.lockstep.sql.message.SessionMessage.Reply;
+import dev.lockstep.sql.message.SessionMessage.Run;
+import dev.lockstep.sql.message.SessionMessage.State;
+import dev.lockstep.sql.message.SessionMessage.Turn;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.Standing;
 import dev.lockstep.sql.message.StepResult;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,6 @@ final class QuickQuery {
   private static final long KEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final int INQUIRIES_MAX = 10;
-  private static final Position START = new Position(0, Certificate.start(), List.of());
 
   private final ReplicatedSqlClient client;
   private final Committee committee;
@@ -56,19 +56,18 @@ final class QuickQuery {
             client,
             new Header(
                 id,
-                Isolation.SNAPSHOT,
+                Isolation.REPEATABLE_READ,
                 true,
                 true,
                 Header.NO_SNAPSHOT,
-                ReadTransaction.clock(),
+                ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()),
                 id,
                 0));
     call =
-        new Call(
-            schema, new SqlStep.Checked(step, 0, 0, List.of()), 0, true, 0, Map.of(), Drawn.NONE);
+        new Call(schema, new SqlStep.Checked(step, 0, List.of()), 0, true, 0, Map.of(), Drawn.NONE);
   }
 
-  /** Null if the query must go to all replicas. */
+  /** Null if the query needs a transaction. */
   @Nullable StepResult resultOrNull(long deadline) throws SQLException {
     List<Integer> members = List.of();
     try {
@@ -78,7 +77,9 @@ final class QuickQuery {
           : null;
     } finally {
       conversation.sendUnanswered(
-          members.stream().filter(conversation::isAwaited).toList(), START, new End(false));
+          members.stream().filter(conversation::isAwaited).toList(),
+          Position.START,
+          new End(false));
       conversation.close();
     }
   }
@@ -121,7 +122,7 @@ final class QuickQuery {
   }
 
   private long send(List<Integer> members, long version) {
-    conversation.send(members, START, new Run(Turn.QUERY, version, new byte[0], call));
+    conversation.send(members, Position.START, new Run(Turn.QUERY, version, new byte[0], call));
     return System.nanoTime();
   }
 
@@ -142,6 +143,8 @@ final class QuickQuery {
       conversation.check(deadline);
       if (reply == null || reply.state() == State.AGAIN) {
         committee.noteSlow();
+      } else if (reply.state() == State.GONE) {
+        client.noteNotPlain(call.step().statements().getFirst().sql());
       }
       if (reply == null
           || reply.state() != State.DONE

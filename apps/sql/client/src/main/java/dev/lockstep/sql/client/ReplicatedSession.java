@@ -18,6 +18,7 @@ import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** The session of {@link ReplicatedSqlClient}. */
@@ -36,13 +37,15 @@ final class ReplicatedSession implements SqlSession {
 
   private String schemaOrNull;
   private int timeoutMillis;
-  private Isolation isolation = Isolation.SNAPSHOT;
+
+  /** Null for the default of the database. */
+  private Isolation isolationOrNull;
+
   private final SessionState state;
   private final Notifications.Inbox inbox = new Notifications.Inbox();
 
-  private final SingleSteps single = new SingleSteps();
-  private volatile CommitteeTransaction writing;
-  private volatile ReadTransaction reading;
+  private volatile CommitteeTransaction transaction;
+  private volatile QuickQuery asking;
 
   private volatile boolean closed;
 
@@ -78,14 +81,14 @@ final class ReplicatedSession implements SqlSession {
 
   /** Before each step. The port for sessions would not say why it turns a client away. */
   private void checkRights(long deadline) throws SQLException {
-    if (writing == null && reading == null) {
+    if (transaction == null) {
       client.properties(deadline); // the first answer also brings the newest view
       client.require(Need.READ);
       isReader = !client.allows(Need.WRITE);
     }
   }
 
-  /** A reader's transactions go the ways of read-only ones, which take no locks. */
+  /** A reader's transactions are read-only. */
   private boolean onlyReads() {
     return readOnly || isReader;
   }
@@ -123,18 +126,18 @@ final class ReplicatedSession implements SqlSession {
 
   @Override
   public boolean isInTransaction() {
-    return writing != null || reading != null;
+    return transaction != null;
   }
 
   @Override
   public boolean hasChangedSchema() {
-    return writing != null && writing.hasChangedSchema();
+    return transaction != null && transaction.hasChangedSchema();
   }
 
   @Override
   public void setIsolation(Isolation level) throws SQLException {
 
-    isolation = level;
+    isolationOrNull = level;
   }
 
   @Override
@@ -169,11 +172,6 @@ final class ReplicatedSession implements SqlSession {
     return notification.origin() == state.origin;
   }
 
-  /** Whether the committee runs the present transaction. Snapshots that only read need none. */
-  private boolean usesCommittee() throws SQLException {
-    return reading == null && (autoCommit || !onlyReads() || isolation != Isolation.SNAPSHOT);
-  }
-
   @Override
   public void setSchema(String given) throws SQLException {
     checkOpen();
@@ -183,7 +181,7 @@ final class ReplicatedSession implements SqlSession {
             ? given
             : SessionSettings.scope(List.of(given == null ? "public" : given), settings);
     if (isInTransaction()) {
-      inTransaction(new SqlStep.UseSchema(schema == null ? "" : schema), deadline());
+      done(perform(new SqlStep.UseSchema(schema == null ? "" : schema), false, deadline()));
     }
     schemaOrNull = schema;
   }
@@ -250,44 +248,28 @@ final class ReplicatedSession implements SqlSession {
       }
       return done(listed.result());
     }
-    SqlResult own = ownResultOrNull(statement, first, deadline);
+    SqlResult own =
+        first == FirstWord.OTHER ? null : SessionSettings.executeOrNull(this, statement);
     if (own != null) {
       return own;
     }
     SqlStep.Execute step = new SqlStep.Execute(MaxRows.without(statement), List.of());
-    SqlResult result = autoCommit ? done(now(step, deadline)) : inTransaction(step, deadline);
+    SqlResult result = done(autoCommit ? now(step, deadline) : perform(step, false, deadline));
     return MaxRows.cut(result, statement.maxRows());
   }
 
-  /** Does what is about the session and not about a database; null if the statement is not. */
-  private SqlResult ownResultOrNull(SqlStatement statement, FirstWord first, long deadline)
-      throws SQLException {
-    AdvisoryCall call =
-        first == FirstWord.MAY_READ && !usesCommittee() ? AdvisoryCall.ofOrNull(statement) : null;
-    if (call == null) {
-      return first == FirstWord.OTHER ? null : SessionSettings.executeOrNull(this, statement);
+  private CommitteeTransaction open(boolean isAlone, long deadline) throws SQLException {
+    if (transaction == null) {
+      Isolation isolation =
+          isolationOrNull != null
+              ? isolationOrNull
+              : Isolation.valueOf(
+                  (String)
+                      client.properties(deadline).get(SqlReply.PropertiesAre.SESSION_ISOLATION));
+      transaction =
+          new CommitteeTransaction(client.route(), state, isolation, onlyReads(), isAlone);
     }
-    SqlResult result = locks.execute(call, this::catchUp, deadline);
-    if (autoCommit) {
-      locks.endTransaction(deadline);
-    }
-    return result;
-  }
-
-  private void catchUp(long key) throws SQLException {
-    if (reading != null) {
-      reading = reading.caughtUp(key, deadline());
-    }
-  }
-
-  private SqlResult inTransaction(SqlStep step, long deadline) throws SQLException {
-    if (onlyReads() && !usesCommittee()) {
-      if (reading == null) {
-        reading = new ReadTransaction(client.route(), schemaText(), ReadTransaction.clock());
-      }
-      return done(reading.perform(step, deadline));
-    }
-    return done(perform(step, false, deadline));
+    return transaction;
   }
 
   /**
@@ -295,10 +277,7 @@ final class ReplicatedSession implements SqlSession {
    * has ended.
    */
   private StepResult perform(SqlStep step, boolean isAlone, long deadline) throws SQLException {
-    if (writing == null) {
-      writing = new CommitteeTransaction(client.route(), state, isolation, onlyReads(), isAlone);
-    }
-    CommitteeTransaction open = writing;
+    CommitteeTransaction open = open(isAlone, deadline);
     StepResult result = open.perform(schemaText(), step, deadline);
     for (String sql : open.takeStatements()) {
       StepResult later =
@@ -310,8 +289,20 @@ final class ReplicatedSession implements SqlSession {
     return result;
   }
 
-  private StepResult readAlone(SqlStep step, long deadline) throws SQLException {
-    return single.read(client.route(), schemaText(), step, ReadTransaction.clock(), deadline);
+  /** Null unless the step is a plain query to which the members give one answer at once. */
+  private StepResult quickOrNull(SqlStep step, long deadline) throws SQLException {
+    if (!(step instanceof SqlStep.Execute execute)
+        || FirstWord.of(execute.statement().sql()) != FirstWord.MAY_READ
+        || client.isNotPlain(execute.statement().sql())) {
+      return null;
+    }
+    QuickQuery quick = new QuickQuery(client.route(), schemaText(), step);
+    asking = quick;
+    try {
+      return quick.resultOrNull(deadline);
+    } finally {
+      asking = null;
+    }
   }
 
   private static SqlResult done(StepResult result) throws SQLException {
@@ -325,14 +316,9 @@ final class ReplicatedSession implements SqlSession {
 
   /** A transaction of one step. */
   private StepResult now(SqlStep step, long deadline) throws SQLException {
-    String sql = SingleSteps.mayRead(step) ? step.statements().get(0).sql() : null;
-
-    if (sql != null && !client.isWriter(sql)) {
-      StepResult read = single.query(client.route(), schemaText(), step, deadline);
-      if (!SingleSteps.needsWriting(read)) {
-        return read;
-      }
-      client.noteWriter(sql);
+    StepResult quick = quickOrNull(step, deadline);
+    if (quick != null) {
+      return quick;
     }
     StepResult result = onCommittee(step, true, deadline);
     return result.failureOrNull() != null
@@ -393,13 +379,30 @@ final class ReplicatedSession implements SqlSession {
   public SqlDescription describe(String sql) throws SQLException {
     checkOpen();
     SqlStep step = new SqlStep.Describe(sql);
+    checkRights(deadline());
+    // Another transaction could wait behind a definition that waits for this one.
     StepResult result =
-        hasChangedSchema() ? perform(step, false, deadline()) : readAlone(step, deadline());
+        transaction != null && transaction.isRunning()
+            ? perform(step, false, deadline())
+            : askAlone(step);
     if (result instanceof StepResult.Described described) {
       return described.description();
     }
     done(result);
     throw SqlErrors.exception("08P01", "the replicas answered something else");
+  }
+
+  private StepResult askAlone(SqlStep step) throws SQLException {
+    CommitteeTransaction outer = transaction;
+    CommitteeTransaction alone =
+        new CommitteeTransaction(client.route(), state, Isolation.READ_COMMITTED, true, true);
+    transaction = alone;
+    try {
+      return alone.perform(schemaText(), step, deadline());
+    } finally {
+      alone.rollback();
+      transaction = outer;
+    }
   }
 
   // ---- transactions -------------------------------------------------------------------------
@@ -424,9 +427,8 @@ final class ReplicatedSession implements SqlSession {
 
   private void end(boolean commits) throws SQLException {
     checkOpen();
-    endReading();
-    CommitteeTransaction ending = writing;
-    writing = null;
+    CommitteeTransaction ending = transaction;
+    transaction = null;
 
     if (ending != null && commits) {
       ending.commit(deadline());
@@ -435,56 +437,38 @@ final class ReplicatedSession implements SqlSession {
     }
   }
 
-  private void endReading() {
-    ReadTransaction ending = reading;
-    reading = null;
-    if (ending != null) {
-      ending.end();
-    }
-  }
-
-  private void savepoint(SqlStep.Savepoint.Action action, String name) throws SQLException {
+  private CommitteeTransaction forSavepoint() throws SQLException {
     checkOpen();
     if (autoCommit) {
       throw SqlErrors.exception("25P01", "there are no savepoints with auto-commit");
     }
-    SqlStep.Savepoint step;
-    try {
-      step = new SqlStep.Savepoint(action, name);
-    } catch (IllegalArgumentException e) {
-      throw SqlErrors.exception("3B001", e.getMessage());
-    }
     checkRights(deadline());
-    inTransaction(step, deadline());
+    return open(false, deadline());
   }
 
   @Override
   public void setSavepoint(String name) throws SQLException {
-    savepoint(SqlStep.Savepoint.Action.SET, name);
+    forSavepoint().setSavepoint(name);
   }
 
   @Override
   public void rollbackTo(String name) throws SQLException {
-    savepoint(SqlStep.Savepoint.Action.ROLL_BACK_TO, name);
+    forSavepoint().rollbackTo(name);
   }
 
   @Override
   public void releaseSavepoint(String name) throws SQLException {
-    savepoint(SqlStep.Savepoint.Action.RELEASE, name);
+    forSavepoint().releaseSavepoint(name);
   }
 
   @Override
   public void cancel() throws SQLException {
     checkOpen();
     locks.cancel();
-    single.cancel();
-    CommitteeTransaction write = writing;
+    Optional.ofNullable(asking).ifPresent(QuickQuery::cancel);
+    CommitteeTransaction write = transaction;
     if (write != null) {
       write.cancel();
-    }
-    ReadTransaction read = reading;
-    if (read != null) {
-      read.cancel();
     }
   }
 
@@ -495,7 +479,7 @@ final class ReplicatedSession implements SqlSession {
     if (closed) {
       return false;
     }
-    return client.answers(schemaText(), millis);
+    return client.answers(millis);
   }
 
   @Override
@@ -508,16 +492,12 @@ final class ReplicatedSession implements SqlSession {
     if (!closed) {
       closed = true;
       client.forget(this);
-      CommitteeTransaction open = writing;
-      single.cancel();
-      single.abort();
+      CommitteeTransaction open = transaction;
+      Optional.ofNullable(asking).ifPresent(QuickQuery::cancel);
       if (open != null) {
         open.abandon();
       }
-      ReadTransaction read = reading;
-      if (read != null) {
-        read.end();
-      }
+
       locks.end(System.nanoTime());
       unlisten(null);
     }

@@ -7,7 +7,6 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.network.Endpoint;
 import dev.lockstep.protocol.view.View;
-import dev.lockstep.sql.message.CommitteeMessage;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
@@ -40,8 +39,8 @@ final class ReplicatedSqlClient implements SqlClient {
   private static final long VERIFY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private static final long MIGRATION_NANOS = TimeUnit.DAYS.toNanos(1);
-  private static final int WRITERS_MAX = 1000;
-  private static final int WRITER_CHARACTERS_MAX = 10_000;
+  private static final int NOT_PLAIN_MAX = 1000;
+  private static final int NOT_PLAIN_CHARACTERS_MAX = 10_000;
 
   private Path clusterFileOrNull;
   private byte[] clusterBytes;
@@ -55,8 +54,8 @@ final class ReplicatedSqlClient implements SqlClient {
   private final Notifications notifications = new Notifications(this);
   private final Set<CommitteeTransaction> transactions = ConcurrentHashMap.newKeySet();
 
-  /** The texts that a read has turned out not to be enough for. */
-  private final Set<String> writers = ConcurrentHashMap.newKeySet();
+  /** The texts that have turned out to be more than plain queries. */
+  private final Set<String> notPlain = ConcurrentHashMap.newKeySet();
 
   private final Set<ReplicatedSession> sessions = ConcurrentHashMap.newKeySet();
   private final AtomicLong verifiedNanos = new AtomicLong(System.nanoTime() - VERIFY_PAUSE_NANOS);
@@ -81,7 +80,7 @@ final class ReplicatedSqlClient implements SqlClient {
             proxy,
             cluster.view().limits().requestBytes(),
             () -> onDissent("replicas contradicted each other"));
-    ids = new IdBlocks(group, settings.idBlock());
+    ids = new IdBlocks(group, settings.idBlock(), random.nextLong());
 
     keeper.scheduleWithFixedDelay(
         () -> sessions.forEach(ReplicatedSession::keepLocks),
@@ -98,10 +97,10 @@ final class ReplicatedSqlClient implements SqlClient {
     notifications.ask();
   }
 
-  private void onMessage(int replica, CommitteeMessage message) {
-    if (message instanceof CommitteeMessage.Report report) {
+  private void onMessage(int replica, SessionMessage message) {
+    if (message instanceof SessionMessage.Report report) {
       committee.onReport(replica, report);
-    } else if (message instanceof CommitteeMessage.Notified notified) {
+    } else if (message instanceof SessionMessage.Notified notified) {
       notifications.onNotified(replica, notified);
     }
   }
@@ -122,16 +121,16 @@ final class ReplicatedSqlClient implements SqlClient {
     transactions.remove(transaction);
   }
 
-  boolean isWriter(String sql) {
-    return writers.contains(sql);
+  boolean isNotPlain(String sql) {
+    return notPlain.contains(sql);
   }
 
-  void noteWriter(String sql) {
-    if (writers.size() >= WRITERS_MAX) {
-      writers.clear();
+  void noteNotPlain(String sql) {
+    if (notPlain.size() >= NOT_PLAIN_MAX) {
+      notPlain.clear();
     }
-    if (sql.length() <= WRITER_CHARACTERS_MAX) {
-      writers.add(sql);
+    if (sql.length() <= NOT_PLAIN_CHARACTERS_MAX) {
+      notPlain.add(sql);
     }
   }
 
@@ -204,13 +203,11 @@ final class ReplicatedSqlClient implements SqlClient {
     });
   }
 
-  /** Whether the group begins a transaction in a schema within so many milliseconds. */
-  boolean answers(String schema, int millis) {
+  /** Whether the group answers within so many milliseconds. */
+  boolean answers(int millis) {
     try {
-      long id = newTransactionId();
       long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.max(1, millis));
-      group.await(group.ask(new SqlCommand.BeginRead(id, schema)), deadline);
-      links().send(all(), new SessionMessage.End(id));
+      group.await(group.ask(new SqlCommand.Properties()), deadline);
       return true;
     } catch (SQLException e) {
       return false;

@@ -16,7 +16,6 @@ import dev.lockstep.network.wire.GroupId;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.Certificate;
-import dev.lockstep.sql.message.CommitteeMessage;
 import dev.lockstep.sql.message.SessionMessage;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -38,12 +37,8 @@ import java.util.stream.Stream;
 final class SessionLinks implements AutoCloseable {
   /** Hears of what concerns one transaction, on the network's thread. */
   interface Listener {
-    void onAnswer(int replica, SessionMessage.Answer answer);
 
-    default void onReply(int replica, CommitteeMessage.Reply reply) {}
-
-    /** What was sent to this replica before is lost. */
-    void onConnected(int replica);
+    void onReply(int replica, SessionMessage.Reply reply);
 
     /** What was sent to this replica may be lost, and so may its answers. */
     void onDisconnected(int replica);
@@ -61,11 +56,8 @@ final class SessionLinks implements AutoCloseable {
   private final EventLoop loop = group.next();
   private final ReplicaLinks links;
 
-  /** A longer {@link SessionMessage} would make a replica end the connection. */
-  private final int stepBytesMax;
-
   private final Contacts contacts;
-  private final BiConsumer<Integer, CommitteeMessage> others;
+  private final BiConsumer<Integer, SessionMessage> others;
   private final List<Endpoint> configured;
   private volatile View followed;
   private final Map<Long, Listener> listeners = new ConcurrentHashMap<>();
@@ -79,7 +71,7 @@ final class SessionLinks implements AutoCloseable {
       ClusterConfig cluster,
       ClientCredentials credentials,
       List<Endpoint> endpoints,
-      BiConsumer<Integer, CommitteeMessage> others) {
+      BiConsumer<Integer, SessionMessage> others) {
     this.others = others;
     configured = List.copyOf(endpoints);
     followed = cluster.view();
@@ -98,7 +90,7 @@ final class SessionLinks implements AutoCloseable {
           }
         };
     NetworkLimits limits = NetworkLimits.forReplicas(cluster.view().limits());
-    stepBytesMax = limits.outboundFrameBytes();
+
     links =
         new ReplicaLinks(
             loop,
@@ -149,33 +141,20 @@ final class SessionLinks implements AutoCloseable {
     public void onMessage(int replica, byte[] bytes) {
       SessionMessage message;
       try {
-        if (CommitteeMessage.isOne(bytes)) {
-          onMessage(replica, CommitteeMessage.decode(bytes));
-          return;
-        }
         message = SessionMessage.decode(bytes);
       } catch (RefusedException e) {
         return; // a replica that talks nonsense is one that says nothing
       }
-      if (message instanceof SessionMessage.Answer answer) {
-        Listener listener = listeners.get(answer.transaction());
-        if (listener != null) {
-          listener.onAnswer(replica, answer);
+      switch (message) {
+        case SessionMessage.Reply reply -> {
+          Listener listener = listeners.get(reply.answer().transaction());
+          if (listener != null) {
+            listener.onReply(replica, reply);
+          }
         }
-
-      } else if (message instanceof SessionMessage.Digest digest) {
-        digestListeners.forEach(each -> each.onDigest(replica, digest));
-      }
-    }
-
-    private void onMessage(int replica, CommitteeMessage message) {
-      if (!(message instanceof CommitteeMessage.Reply reply)) {
-        others.accept(replica, message);
-        return;
-      }
-      Listener listener = listeners.get(reply.answer().transaction());
-      if (listener != null) {
-        listener.onReply(replica, reply);
+        case SessionMessage.Digest digest ->
+            digestListeners.forEach(each -> each.onDigest(replica, digest));
+        default -> others.accept(replica, message);
       }
     }
 
@@ -187,7 +166,6 @@ final class SessionLinks implements AutoCloseable {
     @Override
     public void onConnected(int replica) {
       connected.add(replica);
-      listeners.values().forEach(each -> each.onConnected(replica));
     }
 
     @Override
@@ -229,32 +207,12 @@ final class SessionLinks implements AutoCloseable {
 
   /** Sends a message to those of some replicas to which there is a connection now. */
   void send(List<Integer> replicas, SessionMessage message) {
-    send(replicas, List.of(message));
-  }
-
-  /** The same with several, which travel together. */
-  void send(List<Integer> replicas, List<SessionMessage> messages) {
-    sendEncoded(
-        replicas,
-        messages.stream()
-            .map(SessionMessage::encode)
-            .filter(bytes -> bytes.length <= stepBytesMax)
-            .toList());
-  }
-
-  void send(List<Integer> replicas, CommitteeMessage message) {
-    if (!replicas.isEmpty()) {
-      sendEncoded(replicas, List.of(message.encode()));
+    if (replicas.isEmpty()) {
+      return;
     }
-  }
-
-  private void sendEncoded(List<Integer> replicas, List<byte[]> encoded) {
+    byte[] bytes = message.encode();
     loop.execute(() -> {
-      for (int replica : replicas) {
-        for (byte[] bytes : encoded) {
-          links.send(replica, bytes);
-        }
-      }
+      replicas.forEach(replica -> links.send(replica, bytes));
       links.flush();
     });
   }

@@ -19,12 +19,6 @@ import java.util.TreeMap;
 
 /** Failures as the exceptions that JDBC names for the class of their SQLState. */
 public final class SqlErrors {
-  /** Of a transaction that took an advisory lock too late. It met no lock on a row. */
-  static final SqlFailure STALE_SNAPSHOT =
-      new SqlFailure(
-          "40001",
-          SqlFailure.ENDED_BY_GROUP,
-          "the transaction has read data before the last holder of the advisory lock committed; run it again, and take the lock first");
 
   private interface Maker {
     SQLException make(String message, String sqlState, int vendorCode);

@@ -18,8 +18,8 @@ import java.util.List;
  * subclasses of {@link SQLException} that JDBC names for the class of the SQLState:
  *
  * <ul>
- *   <li>{@code 40001}: the transaction conflicts with another one, or what the master showed is not
- *       what the group found. It is rolled back; run it again.
+ *   <li>{@code 40001}: the transaction conflicts with another one, or has lost its locks. It is
+ *       rolled back; run it again.
  *   <li>{@code 25P02}: the transaction has failed before and awaits {@link #rollback} (or a return
  *       to a savepoint).
  *   <li>{@code 0A000}: the statement would not do the same on all replicas; the message says why
@@ -38,8 +38,7 @@ public interface SqlSession extends AutoCloseable {
   boolean isAutoCommit();
 
   /**
-   * Promises that the next transactions only read. They are neither ordered nor sent to a master;
-   * what f+1 replicas answer counts. Changes are refused with {@code 25006}.
+   * Promises that the next transactions only read. Changes are refused with {@code 25006}.
    *
    * @throws SQLException {@code 25001} within a transaction
    */
@@ -68,7 +67,10 @@ public interface SqlSession extends AutoCloseable {
     return false;
   }
 
-  /** The level of the next transactions; {@link Isolation#SNAPSHOT} at first. */
+  /**
+   * The level of the next transactions; at first {@link Isolation#READ_COMMITTED}, or {@link
+   * Isolation#SERIALIZABLE} in a database that was migrated from an earlier release.
+   */
   default void setIsolation(Isolation level) throws SQLException {
     throw SqlErrors.exception("0A000", "this session has only one level");
   }
@@ -127,7 +129,7 @@ public interface SqlSession extends AutoCloseable {
   /** Undoes the transaction. Without one does nothing. */
   void rollback() throws SQLException;
 
-  /** Sets a savepoint; the name is the caller's to choose: letters, digits, underscores. */
+  /** Sets a savepoint; the name is the caller's to choose. */
   void setSavepoint(String name) throws SQLException;
 
   /** Undoes what was done since a savepoint, which stays. */

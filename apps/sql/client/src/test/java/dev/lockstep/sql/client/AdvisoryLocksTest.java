@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlCommand.Lock.Action;
-import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +31,7 @@ class AdvisoryLocksTest {
 
   @Test
   void aLockThatAnotherHasGotEndsTheSessionButSilenceDoesNot() throws SQLException {
-    locks.execute(LOCK, key -> {}, System.nanoTime());
+    take(locks);
     failureOrNull = "08007";
     locks.keep(System.nanoTime());
     assertThat(lost).isZero();
@@ -56,7 +55,7 @@ class AdvisoryLocksTest {
             },
             7,
             () -> lost++);
-    unlucky.execute(LOCK, key -> {}, System.nanoTime());
+    take(unlucky);
     unlucky.keep(System.nanoTime());
     unlucky.keep(System.nanoTime());
     assertThat(asked).containsExactly(Action.TAKE, Action.KEEP, Action.KEEP);
@@ -65,24 +64,15 @@ class AdvisoryLocksTest {
   @Test
   void whatMayHaveBeenTakenIsGivenBack() {
     failureOrNull = "08007";
-    assertThatThrownBy(() -> locks.execute(LOCK, key -> {}, System.nanoTime()))
-        .isInstanceOf(SQLException.class);
+    assertThatThrownBy(() -> take(locks)).isInstanceOf(SQLException.class);
     locks.keep(System.nanoTime());
     assertThat(asked).containsExactly(Action.TAKE, Action.GIVE_UP);
   }
 
-  @Test
-  void onlyACallByItselfWithAnIntegerIsOne() {
-    assertThat(AdvisoryCall.ofOrNull(SqlStatement.of(" select PG_ADVISORY_LOCK( ? );", 1)))
-        .isEqualTo(LOCK);
-    assertThat(
-            List.of(
-                SqlStatement.of("SELECT pg_advisory_lock(1), 2"),
-                SqlStatement.of("SELECT pg_advisory_lock(1, 2)"),
-                SqlStatement.of("SELECT pg_advisory_lock(9999999999999999999)"),
-                SqlStatement.of("SELECT pg_advisory_lock(?)"),
-                SqlStatement.of("SELECT pg_advisory_lock(?)", "one"),
-                SqlStatement.of("SELECT pg_advisory_lock_shared(1)")))
-        .allMatch(each -> AdvisoryCall.ofOrNull(each) == null);
+  private static void take(AdvisoryLocks in) throws SQLException {
+    AdvisoryLocks.Statement statement = in.statement(0, System.nanoTime());
+    statement.answerOrNull("question", LOCK);
+    statement.apply(List.of("question"));
+    statement.end();
   }
 }

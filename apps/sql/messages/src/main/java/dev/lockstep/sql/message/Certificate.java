@@ -12,19 +12,15 @@ import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The effects of consecutive statements of a transaction. They form a hash chain, so the
- * endorsements of the last one cover all.
+ * The effects of a transaction's statements. They form a hash chain, so the endorsements of the
+ * last one cover all.
  *
- * @param previous the digest of the effects before these, or {@link #start}
  * @param endorsements by replica
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 @NullMarked
 public record Certificate(
-    long transaction,
-    byte[] previous,
-    List<byte[]> effects,
-    Map<Integer, Endorsement> endorsements) {
+    long transaction, List<byte[]> effects, Map<Integer, Endorsement> endorsements) {
   /** The most that the rows of one statement may take. */
   public static final int ROW_BYTES_MAX = 24 << 20;
 
@@ -65,39 +61,35 @@ public record Certificate(
 
   /** Of the chain up to its last effect. */
   public byte[] digest() {
-    byte[] digest = previous;
+    byte[] digest = start();
     for (byte[] effect : effects) {
       digest = link(digest, effect);
     }
     return digest;
   }
 
-  /**
-   * Names the endorsers with their tenures; {@link Endorsement#NO_TENURE} if one of them has none.
-   */
+  /** Names the endorsers with their tenures. */
   public long tenure() {
-    if (endorsements.values().stream().anyMatch(each -> each.tenure() == Endorsement.NO_TENURE)) {
-      return Endorsement.NO_TENURE;
-    }
+
     ByteWriter out = new ByteWriter();
     endorsements.forEach((replica, each) -> out.i32(replica).i64(each.tenure()));
     return ByteBuffer.wrap(ResultHash.digest(out.toByteArray())).getLong() | 1;
   }
 
   void write(ByteWriter out) {
-    MessageCodec.writeList(out.i64(transaction).bytes(previous), effects, ByteWriter::bytes);
+    MessageCodec.writeList(out.i64(transaction), effects, ByteWriter::bytes);
     out.i32(endorsements.size());
     endorsements.forEach((replica, each) -> each.write(out.i32(replica)));
   }
 
   static Certificate read(ByteReader in) throws RefusedException {
     long transaction = in.i64();
-    byte[] previous = in.bytes(ResultHash.BYTES);
+
     List<byte[]> effects = MessageCodec.readList(in, 4, from -> from.bytes(Integer.MAX_VALUE));
     Map<Integer, Endorsement> endorsements = new TreeMap<>();
     for (int i = in.count(16); i > 0; i--) {
       endorsements.put(in.i32(), Endorsement.read(in));
     }
-    return new Certificate(transaction, previous, effects, endorsements);
+    return new Certificate(transaction, effects, endorsements);
   }
 }

@@ -25,7 +25,7 @@ final class CheckedCodec {
       MessageCodec.writeBatch(out, (SqlStep.Batch) checked.step());
     }
 
-    out.i64(checked.clockMicros()).i32(checked.rowBytesMax());
+    out.i32(checked.rowBytesMax());
     MessageCodec.writeList(
         out,
         checked.ranges(),
@@ -40,7 +40,6 @@ final class CheckedCodec {
 
     return new SqlStep.Checked(
         step,
-        in.i64(),
         in.i32(),
         MessageCodec.readList(
             in, 16, from -> new DrawnRange(MessageCodec.name(from), from.i64(), from.i32())));

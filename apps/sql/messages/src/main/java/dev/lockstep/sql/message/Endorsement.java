@@ -6,21 +6,20 @@ import dev.lockstep.services.command.RefusedException;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A replica's word that a transaction's statements have had certain effects on its database.
+ * A replica's word that it has run a transaction's statements with certain effects, and has kept
+ * their locks.
  *
- * @param tenure stays the same for as long as the replica takes no transaction's locks away. It is
- *     {@link #NO_TENURE} if this one has lost its own
+ * @param tenure stays the same for as long as no prepared transaction loses its locks there
  * @param signature over {@link Certificate#statement}
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 @NullMarked
 public record Endorsement(long tenure, byte[] signature) {
-  public static final long NO_TENURE = 0;
 
-  /** In a reply without an effect. */
-  public static final Endorsement NONE = new Endorsement(NO_TENURE, new byte[0]);
+  /** In a reply that prepares nothing. */
+  public static final Endorsement NONE = new Endorsement(0, new byte[0]);
 
-  private static final int SIGNATURE_BYTES_MAX = 256;
+  static final int SIGNATURE_BYTES_MAX = 256;
 
   void write(ByteWriter out) {
     out.i64(tenure).bytes(signature);

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class ExportRequest {
-  /** In a read-only transaction: the next parts of the script. No rows mean the end. */
-  public static final String NEXT = "VALUES ('lockstep export: next')";
+  private static final Pattern PAGE =
+      Pattern.compile("VALUES \\('lockstep export: page ([0-9]{1,9})'\\)");
 
   /** With auto-commit: statements that put all sequences where they are now. */
   public static final String SEQUENCES = "VALUES ('lockstep export: sequences')";
@@ -31,6 +31,19 @@ public final class ExportRequest {
   }
 
   private ExportRequest() {}
+
+  /**
+   * In a transaction with one snapshot: a page of the script, counted from 0. No rows mean the end.
+   */
+  public static String page(int number) {
+    return "VALUES ('lockstep export: page " + number + "')";
+  }
+
+  /** The number of a query of {@link #page}; -1 for any other text. */
+  public static int pageOf(String sql) {
+    Matcher page = PAGE.matcher(sql);
+    return page.matches() ? Integer.parseInt(page.group(1)) : -1;
+  }
 
   /** With auto-commit: statements that skip values in the sequences which wait since a restore. */
   public static String raise(int count) {

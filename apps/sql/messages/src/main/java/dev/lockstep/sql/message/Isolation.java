@@ -5,11 +5,7 @@ import org.jspecify.annotations.NullMarked;
 /** What a transaction sees of others. */
 @NullMarked
 public enum Isolation {
-  /**
-   * One snapshot. A lock shows the commits of its earlier holders, and after a conflict the
-   * transaction is begun again if the program cannot notice that.
-   */
-  SNAPSHOT,
+
   /** Each statement sees all commits that were acknowledged before it began. */
   READ_COMMITTED,
   /** One snapshot, as in PostgreSQL. */

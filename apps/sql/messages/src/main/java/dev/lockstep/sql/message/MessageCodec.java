@@ -78,11 +78,11 @@ final class MessageCodec {
   }
 
   static void writeIds(ByteWriter out, List<DrawnId> ids) {
-    writeList(out, ids, (to, id) -> to.text(id.source()).i64(id.value()));
+    writeList(out, ids, (to, id) -> to.text(id.source()).i64(id.value()).i64(id.lease()));
   }
 
   static List<DrawnId> readIds(ByteReader in) throws RefusedException {
-    return readList(in, 12, from -> new DrawnId(name(from), from.i64()));
+    return readList(in, 20, from -> new DrawnId(name(from), from.i64(), from.i64()));
   }
 
   static void writeStep(ByteWriter out, SqlStep step) {
@@ -98,9 +98,6 @@ final class MessageCodec {
       out.u8(USE_SCHEMA).text(use.schema());
     } else if (step instanceof SqlStep.Describe describe) {
       out.u8(DESCRIBE).text(describe.sql());
-
-    } else {
-      writeSavepoint(out, (SqlStep.Savepoint) step);
     }
   }
 
@@ -142,10 +139,6 @@ final class MessageCodec {
     return new SqlStep.Batch(statements, readIds(in));
   }
 
-  static void writeSavepoint(ByteWriter out, SqlStep.Savepoint savepoint) {
-    out.u8(1 + savepoint.action().ordinal()).text(savepoint.name());
-  }
-
   static SqlStep readStep(ByteReader in) throws RefusedException {
     int kind = in.u8();
     if (kind == 0) {
@@ -165,19 +158,7 @@ final class MessageCodec {
       return new SqlStep.Describe(in.string(SQL_BYTES_MAX));
     }
 
-    return readSavepoint(in, kind);
-  }
-
-  static SqlStep.Savepoint readSavepoint(ByteReader in, int kind) throws RefusedException {
-    SqlStep.Savepoint.Action[] actions = SqlStep.Savepoint.Action.values();
-    if (kind < 1 || kind > actions.length) {
-      throw ValueCodec.malformed("A step has the unknown kind " + kind);
-    }
-    try {
-      return new SqlStep.Savepoint(actions[kind - 1], name(in));
-    } catch (IllegalArgumentException e) {
-      throw ValueCodec.malformed("A savepoint has no good name");
-    }
+    throw ValueCodec.malformed("A step has the unknown kind " + kind);
   }
 
   // ---- results ------------------------------------------------------------------------------

@@ -70,12 +70,10 @@ public record Notes(
     drawn.write(out);
     MessageCodec.writeList(out, statements, ByteWriter::text);
     MessageCodec.writeList(out, tables, ByteWriter::text);
-    if (!moves.isEmpty()) {
-      SequenceMove.write(out, moves);
-    }
+    SequenceMove.write(out, moves);
   }
 
-  static Notes read(ByteReader in, boolean hasMoves) throws RefusedException {
+  static Notes read(ByteReader in) throws RefusedException {
     Set<Flag> flags = EnumSet.noneOf(Flag.class);
     for (Flag flag : Flag.values()) {
       if (in.flag()) {
@@ -89,6 +87,6 @@ public record Notes(
         Drawn.read(in),
         MessageCodec.readList(in, 4, from -> from.string(Integer.MAX_VALUE)),
         MessageCodec.readList(in, 4, MessageCodec::name),
-        hasMoves ? SequenceMove.read(in) : List.of());
+        SequenceMove.read(in));
   }
 }

@@ -27,11 +27,12 @@ public sealed interface SqlCommand {
    */
   record ListSequences(int raisedBy) implements SqlCommand {}
 
-  /** Takes values of a sequence or an identity column out of circulation. */
-  record Reserve(String source, int count) implements SqlCommand {}
-
-  /** Fixes the snapshot of a transaction that only reads. Usually not ordered. */
-  record BeginRead(long transaction, String schema) implements SqlCommand {}
+  /**
+   * Takes values of a sequence or an identity column out of circulation.
+   *
+   * @param holder tells the programs apart that reserve; see {@link DrawnId#lease}
+   */
+  record Reserve(String source, int count, long holder) implements SqlCommand {}
 
   /** Asks what the engine says of itself. Usually not ordered. */
   record Properties() implements SqlCommand {}
@@ -73,14 +74,6 @@ public sealed interface SqlCommand {
       GIVE_UP
     }
   }
-
-  /**
-   * Asks whether a snapshot shows all that the earlier holders of an advisory lock have committed.
-   * The answer is {@link SqlReply.Done}, or {@link SqlFailure#conflict}.
-   *
-   * @param version of the snapshot
-   */
-  record CheckLock(long key, long version) implements SqlCommand {}
 
   /**
    * Names a point of the order for a transaction, and changes no state. The answer is {@link
@@ -209,16 +202,11 @@ public sealed interface SqlCommand {
     } else if (this instanceof SharedLock shared) {
       out.u8(44).u8(shared.lock.action.ordinal()).i64(shared.lock.key).i64(shared.lock.holder);
 
-    } else if (this instanceof CheckLock check) {
-      out.u8(36).i64(check.key).i64(check.version);
-
     } else if (this instanceof ListSequences list) {
       out.u8(3).i32(list.raisedBy);
     } else if (this instanceof Reserve reserve) {
-      out.u8(4).text(reserve.source).i32(reserve.count);
+      out.u8(4).text(reserve.source).i32(reserve.count).i64(reserve.holder);
 
-    } else if (this instanceof BeginRead begin) {
-      out.u8(6).i64(begin.transaction).text(begin.schema);
     } else if (this instanceof Properties) {
       out.u8(7);
     } else if (this instanceof Verify) {
@@ -253,9 +241,8 @@ public sealed interface SqlCommand {
     SqlCommand command =
         switch (kind) {
           case 3 -> new ListSequences(in.i32());
-          case 4 -> new Reserve(MessageCodec.name(in), in.i32());
+          case 4 -> new Reserve(MessageCodec.name(in), in.i32(), in.i64());
 
-          case 6 -> new BeginRead(in.i64(), MessageCodec.name(in));
           case 7 -> new Properties();
           case 8 -> new Verify();
           case 9 -> new Repair(in.i64(), in.string(MessageCodec.SQL_BYTES_MAX), signatures(in));
@@ -263,7 +250,6 @@ public sealed interface SqlCommand {
 
           case 33 -> locale(in);
           case 34 -> new Migrate(locale(in), replacements(in));
-          case 36 -> new CheckLock(in.i64(), in.i64());
 
           case 47 -> new MoveSequences(SequenceMove.read(in));
 

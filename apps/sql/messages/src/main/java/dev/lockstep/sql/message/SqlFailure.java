@@ -11,8 +11,7 @@ import java.util.Objects;
  */
 public record SqlFailure(String sqlState, int vendorCode, String message) {
   /**
-   * With SQLState 40001: the transaction met no other one; a definition or a checkpoint came
-   * between, so that it can be begun anew.
+   * With SQLState 40001: the transaction met no other one, but has lost its locks or its snapshot.
    */
   public static final int ENDED_BY_GROUP = 40_999;
 
@@ -32,13 +31,10 @@ public record SqlFailure(String sqlState, int vendorCode, String message) {
   /** The SQLState of a statement for which a replica has too little memory; others may have it. */
   public static final String OUT_OF_MEMORY = "53200";
 
-  /** The SQLState of a statement that only a committee can run. */
-  public static final String NEEDS_COMMITTEE = "0A005";
-
   /** The SQLState of a statement with auto-commit that leaves more statements to its session. */
   public static final String NEEDS_TRANSACTION = "0A006";
 
-  /** Whether the transaction may come to the same if its steps are done again. */
+  /** See {@link #ENDED_BY_GROUP}. */
   public boolean isEndedByGroup() {
     return sqlState.equals("40001") && vendorCode == ENDED_BY_GROUP;
   }

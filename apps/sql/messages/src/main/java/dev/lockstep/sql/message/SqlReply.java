@@ -29,16 +29,20 @@ public sealed interface SqlReply {
   /** The rows of {@link SqlCommand.ListSequences}. */
   record Result(StepResult result) implements SqlReply {}
 
-  /** The first of the values that were reserved, and what the next one is greater by. */
-  record Reserved(long first, long increment) implements SqlReply {}
-
-  /** A transaction that only reads has its snapshot, behind this many committed ones. */
-  record ReadBegun(long version) implements SqlReply {}
+  /**
+   * The first of the values that were reserved, and what the next one is greater by.
+   *
+   * @param lease see {@link DrawnId#lease}
+   */
+  record Reserved(long first, long increment, long lease) implements SqlReply {}
 
   /** What the engine says of itself; sorted. */
   record PropertiesAre(Map<String, Object> values) implements SqlReply {
-    /** Present if PostgreSQL's clients get its own default isolation level. */
-    public static final String POSTGRES_DEFAULTS = "hasPostgresDefaults";
+    /** The {@link Isolation} of JDBC's and {@code SqlSession}'s transactions that name none. */
+    public static final String SESSION_ISOLATION = "sessionIsolation";
+
+    /** The same for the clients of a front. */
+    public static final String FRONT_ISOLATION = "frontIsolation";
 
     public PropertiesAre {
       values = new TreeMap<>(values);
@@ -69,10 +73,8 @@ public sealed interface SqlReply {
     } else if (this instanceof Result result) {
       MessageCodec.writeStepResult(out.u8(4), result.result);
     } else if (this instanceof Reserved reserved) {
-      out.u8(5).i64(reserved.first).i64(reserved.increment);
+      out.u8(5).i64(reserved.first).i64(reserved.increment).i64(reserved.lease);
 
-    } else if (this instanceof ReadBegun begun) {
-      out.u8(7).i64(begun.version);
     } else if (this instanceof PropertiesAre properties) {
       MessageCodec.writeList(
           out.u8(8),
@@ -108,9 +110,8 @@ public sealed interface SqlReply {
           case 2 -> new Committed(in.i64());
           case 3 -> new Failed(MessageCodec.readFailure(in));
           case 4 -> new Result(MessageCodec.readStepResult(in));
-          case 5 -> new Reserved(in.i64(), in.i64());
+          case 5 -> new Reserved(in.i64(), in.i64(), in.i64());
 
-          case 7 -> new ReadBegun(in.i64());
           case 8 -> new PropertiesAre(properties(in));
           case 9 -> new Verifying(in.i64());
           case 10 -> new Done();

@@ -32,15 +32,13 @@ public sealed interface SqlStep {
   }
 
   /**
-   * A statement or a batch of a client that compares written rows.
+   * A statement or a batch as a committee gets it.
    *
    * @param step an {@link Execute} or a {@link Batch}
-   * @param clockMicros the client's time, used by read-only transactions only
    * @param rowBytesMax how many bytes of written rows the client can put into its commit
    * @param ranges reserved after {@link StepResult.NeedsRanges}
    */
-  record Checked(SqlStep step, long clockMicros, int rowBytesMax, List<DrawnRange> ranges)
-      implements SqlStep {
+  record Checked(SqlStep step, int rowBytesMax, List<DrawnRange> ranges) implements SqlStep {
 
     public Checked {
       if (!(step instanceof Execute || step instanceof Batch)) {
@@ -59,35 +57,7 @@ public sealed interface SqlStep {
   }
 
   /**
-   * Something with a savepoint.
-   *
-   * @param name letters, digits, underscores
-   */
-  record Savepoint(Action action, String name) implements SqlStep {
-    /** What to do with it. */
-    public enum Action {
-      SET,
-      ROLL_BACK_TO,
-      RELEASE
-    }
-
-    private static final int NAME_MAX = 60;
-
-    public Savepoint {
-      Objects.requireNonNull(action, "action");
-      if (name.isEmpty() || name.length() > NAME_MAX || !name.matches("[A-Za-z0-9_]+")) {
-        throw new IllegalArgumentException(
-            "a savepoint's name has 1 to "
-                + NAME_MAX
-                + " letters, digits and underscores, unlike '"
-                + name
-                + "'");
-      }
-    }
-  }
-
-  /**
-   * Names without a schema are sought in this one from here on; a rollback does not undo it.
+   * Asks whether there is such a schema.
    *
    * @param schema empty for the engine's default
    */

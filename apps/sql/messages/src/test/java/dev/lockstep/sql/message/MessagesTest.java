@@ -48,14 +48,13 @@ class MessagesTest {
           new SqlStatement.Keys(true, List.of("id")));
 
   private static final SqlStep STEP =
-      new SqlStep.Execute(STATEMENT, List.of(new DrawnId("a", 1), new DrawnId("b", 2)));
-  private static final SqlStep SAVEPOINT =
-      new SqlStep.Savepoint(SqlStep.Savepoint.Action.ROLL_BACK_TO, "s1");
+      new SqlStep.Execute(
+          STATEMENT, List.of(new DrawnId("a", 1, 7), new DrawnId("b", 2, DrawnId.FRESH)));
 
   private static final SqlStep BATCH =
       new SqlStep.Batch(
           List.of(STATEMENT, SqlStatement.of("DELETE FROM t"), STATEMENT),
-          List.of(new DrawnId("a", 3)));
+          List.of(new DrawnId("a", 3, 7)));
 
   private static SqlResult rows(Object[]... rows) {
     List<SqlColumn> columns =
@@ -68,12 +67,10 @@ class MessagesTest {
   private static List<byte[]> commands() {
     List<SqlCommand> commands =
         List.of(
-            new SqlCommand.CheckLock(1, 2),
             new SqlCommand.ListSequences(3),
             new SqlCommand.Part(1, 2, 3, new byte[4], true),
-            new SqlCommand.Reserve("x", 4),
+            new SqlCommand.Reserve("x", 4, 5),
             new SqlCommand.Lock(SqlCommand.Lock.Action.KEEP, -1, 2),
-            new SqlCommand.BeginRead(6, ""),
             new SqlCommand.Properties(),
             new SqlCommand.Verify(),
             new SqlCommand.Repair(7, "t\tab\n", Map.of(1, new byte[64], 3, new byte[64])));
@@ -98,10 +95,9 @@ class MessagesTest {
                 new StepResult.Described(
                     new SqlDescription(
                         null, List.of(new SqlDescription.Parameter(4, "INTEGER", "x", 1, 2, 3))))),
-            new SqlReply.Reserved(6, 7),
+            new SqlReply.Reserved(6, 7, 8),
             new SqlReply.Result(
                 new StepResult.Wrote(new StepResult.Failed("23505", "twice"), new byte[3])),
-            new SqlReply.ReadBegun(9),
             new SqlReply.PropertiesAre(Map.of("a", true, "b", 1, "c", "x")),
             new SqlReply.Verifying(10),
             new SqlReply.Done(),
@@ -112,17 +108,27 @@ class MessagesTest {
   private static List<byte[]> sessionMessages() {
     List<SessionMessage> messages =
         List.of(
-            new SessionMessage.Operation(1, 2, 3, STEP),
-            new SessionMessage.Operation(1, 2, 3, new SqlStep.Describe("SELECT 1")),
-            new SessionMessage.Operation(1, 2, 3, BATCH),
-            new SessionMessage.Operation(1, 2, 3, SAVEPOINT),
-            new SessionMessage.Operation(1, 2, 3, new SqlStep.UseSchema("s")),
-            new SessionMessage.Cancel(7),
-            new SessionMessage.End(8),
-            new SessionMessage.Answer(
-                9, 1, 2, 3, new StepResult.Done(SqlResult.ofCount(4), Ordering.NONE)),
+            request(new SqlStep.Checked(STEP, 9, List.of(new DrawnRange("a", 1, 2)))),
+            request(new SqlStep.Describe("SELECT 1")),
+            request(BATCH),
+            request(new SqlStep.UseSchema("s")),
+            new SessionMessage.Inquiry(7),
+            SessionMessage.Reply.of(request(STEP), SessionMessage.State.DONE)
+                .with(new Endorsement(1, new byte[64])),
             new SessionMessage.Digest(10, "report", new byte[64]));
     return messages.stream().map(SessionMessage::encode).toList();
+  }
+
+  private static SessionMessage.Request request(SqlStep step) {
+    return new SessionMessage.Request(
+        new SessionMessage.Header(1, Isolation.SERIALIZABLE, false, true, 2, 3, 4, 5),
+        6,
+        SessionMessage.Position.START,
+        new SessionMessage.Run(
+            SessionMessage.Turn.LEAD,
+            7,
+            new byte[0],
+            new Call("", step, 0, true, 0, Map.of(), Drawn.NONE)));
   }
 
   private interface Decoder {

@@ -8,15 +8,15 @@ import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.sql.message.Call;
 import dev.lockstep.sql.message.Certificate;
-import dev.lockstep.sql.message.CommitteeMessage.Header;
-import dev.lockstep.sql.message.CommitteeMessage.Position;
-import dev.lockstep.sql.message.CommitteeMessage.Reply;
-import dev.lockstep.sql.message.CommitteeMessage.Request;
-import dev.lockstep.sql.message.CommitteeMessage.Run;
-import dev.lockstep.sql.message.CommitteeMessage.Turn;
 import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.DrawnId;
 import dev.lockstep.sql.message.Isolation;
+import dev.lockstep.sql.message.SessionMessage.Header;
+import dev.lockstep.sql.message.SessionMessage.Position;
+import dev.lockstep.sql.message.SessionMessage.Reply;
+import dev.lockstep.sql.message.SessionMessage.Request;
+import dev.lockstep.sql.message.SessionMessage.Run;
+import dev.lockstep.sql.message.SessionMessage.Turn;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStatement;
@@ -188,6 +188,10 @@ class MigrationTest {
     byte[] after = checkpoint();
     migration.restore(new ByteArrayInputStream(after));
     assertThat(checkpoint()).isEqualTo(after);
+    assertThat(
+            ((SqlReply.PropertiesAre) SqlReply.decode(order(new SqlCommand.Properties().encode())))
+                .values())
+        .containsEntry(SqlReply.PropertiesAre.SESSION_ISOLATION, "SERIALIZABLE");
   }
 
   private byte[] checkpoint() throws IOException {
@@ -209,8 +213,9 @@ class MigrationTest {
             new DrawnId(
                 source,
                 ((SqlReply.Reserved)
-                        SqlReply.decode(order(new SqlCommand.Reserve(source, 1).encode())))
-                    .first()));
+                        SqlReply.decode(order(new SqlCommand.Reserve(source, 1, 1).encode())))
+                    .first(),
+                DrawnId.FRESH));
       }
       reply = lead(transaction, sql, ids);
     }
@@ -218,7 +223,6 @@ class MigrationTest {
       Certificate certificate =
           new Certificate(
               transaction,
-              Certificate.start(),
               List.of(wrote.rows()),
               Map.of(0, reply.endorsement(), 1, reply.endorsement()));
       assertThat(
@@ -231,7 +235,7 @@ class MigrationTest {
 
   private Reply lead(long transaction, String sql, List<DrawnId> ids) {
     SqlStep step =
-        new SqlStep.Checked(new SqlStep.Execute(SqlStatement.of(sql), ids), 0, 1 << 20, List.of());
+        new SqlStep.Checked(new SqlStep.Execute(SqlStatement.of(sql), ids), 1 << 20, List.of());
     Request request =
         new Request(
             new Header(
@@ -251,7 +255,6 @@ class MigrationTest {
     owner.heard();
     CompletableFuture<Reply> reply = new CompletableFuture<>();
     service
-        .speculation()
         .workspaces()
         .request(new UUID(1, 2), owner, new WorkspaceTask(request, 100, false, reply::complete));
     return reply.join();

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.LongConsumer;
 
 /**
  * Advisory locks. The group has them and not the engines, where each replica would give them in
@@ -53,12 +52,8 @@ final class AdvisoryLeases {
   /** The holders of shared locks, oldest first. */
   private final List<Map.Entry<Long, Lease>> shared = new ArrayList<>();
 
-  /**
-   * Done, or a failure with {@link SqlCommand.Lock#NOT_HELD} or for want of room.
-   *
-   * @param released is told the key of each lease that ends
-   */
-  SqlReply execute(UUID client, SqlCommand.Lock lock, long nowMicros, LongConsumer released) {
+  /** Done, or a failure with {@link SqlCommand.Lock#NOT_HELD} or for want of room. */
+  SqlReply execute(UUID client, SqlCommand.Lock lock, long nowMicros) {
     Lease lease = byKey.get(lock.key());
     boolean isOwn = lease != null && lease.client.equals(client) && lease.holder == lock.holder();
     if (!isOwn) {
@@ -68,21 +63,13 @@ final class AdvisoryLeases {
         return SqlReply.Failed.of(SqlCommand.Lock.NOT_HELD, "the lock is not this session's");
       }
       if (!hasRoom(client)) {
-        List<Long> expired =
-            byKey.entrySet().stream()
-                .filter(each -> !each.getValue().runsAt(nowMicros))
-                .map(Map.Entry::getKey)
-                .toList();
-        expired.forEach(byKey::remove);
-        expired.forEach(released::accept);
+        byKey.values().removeIf(each -> !each.runsAt(nowMicros));
       }
       if (!hasRoom(client)) {
         return TOO_MANY;
       }
     }
-    if (lease != null && (!isOwn || lock.action() == SqlCommand.Lock.Action.GIVE_UP)) {
-      released.accept(lock.key());
-    }
+
     if (lock.action() == SqlCommand.Lock.Action.GIVE_UP) {
       byKey.remove(lock.key());
     } else {
@@ -99,7 +86,7 @@ final class AdvisoryLeases {
   }
 
   /** The same for a lock that several can hold. */
-  SqlReply executeShared(UUID client, SqlCommand.Lock lock, long nowMicros, LongConsumer released) {
+  SqlReply executeShared(UUID client, SqlCommand.Lock lock, long nowMicros) {
     boolean wasOwn =
         shared.removeIf(each -> each.getKey() == lock.key() && each.getValue().isOf(client, lock));
     Lease exclusive = byKey.get(lock.key());
@@ -109,7 +96,7 @@ final class AdvisoryLeases {
             || isOthers && exclusive.runsAt(nowMicros))) {
       return SqlReply.Failed.of(SqlCommand.Lock.NOT_HELD, "the lock is not this session's");
     } else if (lock.action() == SqlCommand.Lock.Action.GIVE_UP) {
-      released.accept(lock.key());
+
       return new SqlReply.Done();
     }
     shared.removeIf(
@@ -121,7 +108,6 @@ final class AdvisoryLeases {
     }
     if (isOthers) {
       byKey.remove(lock.key());
-      released.accept(lock.key());
     }
     shared.add(
         Map.entry(

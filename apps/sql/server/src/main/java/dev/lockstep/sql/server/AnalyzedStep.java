@@ -3,6 +3,7 @@ package dev.lockstep.sql.server;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.determinism.Analysis;
+import dev.lockstep.sql.server.determinism.Analyzer;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.StatementPolicy;
@@ -56,13 +57,10 @@ record AnalyzedStep(List<SqlStatement> statements, List<Analysis> analyses, bool
         : worst;
   }
 
-  /**
-   * The text of {@code SET CONSTRAINTS} or {@code LOCK TABLE}, whose effects are not rows; else
-   * empty.
-   */
+  /** The text of {@code SET CONSTRAINTS}, whose effect is not rows; else empty. */
   String lastingStatement() {
-    return analyses.size() == 1 && !onlyReads() && !writes() && (!locks() || has(Trait.LOCKS_TABLE))
-        ? analyses.get(0).plain().sql()
+    return analyses.size() == 1 && !onlyReads() && !writes() && !has(Trait.LOCKS, Trait.LOCKS_TABLE)
+        ? analyses.getFirst().plain().sql()
         : "";
   }
 
@@ -98,11 +96,6 @@ record AnalyzedStep(List<SqlStatement> statements, List<Analysis> analyses, bool
 
   boolean writes() {
     return analyses.stream().anyMatch(Analysis::writes);
-  }
-
-  /** Whether it locks rows with {@code FOR UPDATE} or the like. */
-  boolean locks() {
-    return analyses.stream().anyMatch(Analysis::locks);
   }
 
   /** Whether it neither writes nor locks. */

@@ -37,7 +37,7 @@ final class Bases {
   private static Base of(Database database, ReplicatedState state) {
     database
         .history()
-        .condense(
+        .retain(
             database.tables().stream()
                 .map(table -> database.workspaces().root(table.qualified()))
                 .collect(Collectors.toSet()));
@@ -59,8 +59,6 @@ final class Bases {
   /** Begins the next one. The current one is retired. */
   void begin(ReplicatedState state) {
     current = of(database, state);
-
-    database.locks().begin(state.version);
   }
 
   /** Begins the next one when much has happened. */

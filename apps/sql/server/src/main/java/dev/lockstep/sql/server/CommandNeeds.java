@@ -30,11 +30,8 @@ final class CommandNeeds {
         case SqlCommand.Publish publish when publish.defines() -> DEFINING;
         case SqlCommand.Part part when part.defines() -> DEFINING;
         case SqlCommand.ListSequences list when list.raisedBy() == 0 -> READING;
-        case SqlCommand.BeginRead _,
-            SqlCommand.Pin _,
-            SqlCommand.CheckLock _,
-            SqlCommand.Verify _ ->
-            READING;
+        case SqlCommand.Pin _, SqlCommand.Verify _ -> READING;
+
         default -> WRITING;
       };
     } catch (RefusedException malformed) {

@@ -58,7 +58,7 @@ final class Database implements Analyzer.Source {
   private volatile ReplicatedState state;
 
   private volatile DatabaseLocale locale = DatabaseLocale.C;
-  private final LockHistory locks = new LockHistory();
+
   private final RecentNotifications notifications = new RecentNotifications();
 
   /** Held while a statement uses the engine's sequences. */
@@ -125,10 +125,6 @@ final class Database implements Analyzer.Source {
 
   Sequences sequences() {
     return state.sequences;
-  }
-
-  LockHistory locks() {
-    return locks;
   }
 
   RecentNotifications notifications() {

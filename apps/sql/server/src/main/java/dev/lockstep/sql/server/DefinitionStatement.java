@@ -1,8 +1,8 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.CommitteeMessage.Reply;
-import dev.lockstep.sql.message.CommitteeMessage.State;
-import dev.lockstep.sql.message.CommitteeMessage.Turn;
+import dev.lockstep.sql.message.SessionMessage.Reply;
+import dev.lockstep.sql.message.SessionMessage.State;
+import dev.lockstep.sql.message.SessionMessage.Turn;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.StatementRun.Attempt;
@@ -13,6 +13,7 @@ import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import dev.lockstep.sql.server.engine.RowChanges;
 import java.sql.SQLException;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -130,7 +131,12 @@ final class DefinitionStatement {
       }
       run.results.add(StepResult.NOTHING_DONE);
       return outcome.done(
-          step, engine, PostgresWorkspace.Trace.of(new RowChanges()), statement, after, false);
+          step,
+          engine,
+          PostgresWorkspace.Trace.of(new RowChanges(), Set.of()),
+          statement,
+          after,
+          false);
     });
   }
 }

@@ -8,26 +8,19 @@ import dev.lockstep.sql.message.SqlRows;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.determinism.Analysis;
-import dev.lockstep.sql.server.determinism.Locking;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.Trait;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
-import dev.lockstep.sql.server.engine.RowLock;
-import dev.lockstep.sql.server.engine.TableInfo;
 import dev.lockstep.sql.server.engine.TransactionControl;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -37,16 +30,11 @@ final class Execution {
   /** Rows of generated keys that a batch may return. */
   private static final int BATCH_KEYS_MAX = 100_000;
 
-  private static final Pattern PLAIN_KEY =
-      Pattern.compile(
-          "smallint|integer|bigint|text|uuid|date|(numeric|character( varying)?)(\\(.*\\))?");
-
   private final Database database;
   private final EngineTransaction transaction;
   private final AnalyzedStep step;
   private final Map<String, String> settings;
   private final String comment;
-  private final Set<RowLock> locks = new HashSet<>();
 
   Execution(
       Database database,
@@ -58,45 +46,6 @@ final class Execution {
     this.database = database;
     this.transaction = transaction;
     this.step = step;
-  }
-
-  /** The locks that {@link Locking} has found; without those of rows that were recorded. */
-  Set<RowLock> locks() {
-    if (settings.isEmpty() || !database.engine().control().affectsRows(settings)) {
-      return locks;
-    }
-    // Under other settings, another session may have another text for the same key.
-    Set<String> plain =
-        database.tables().stream()
-            .filter(Execution::hasPlainKey)
-            .map(TableInfo::qualified)
-            .collect(Collectors.toSet());
-    return locks.stream()
-        .map(lock -> plain.contains(lock.table()) ? lock : lock.on(RowLock.WHOLE))
-        .collect(Collectors.toSet());
-  }
-
-  private static boolean hasPlainKey(TableInfo table) {
-    return table.columns().stream()
-        .allMatch(each ->
-            !table.primaryKey().contains(each.name())
-                || PLAIN_KEY.matcher(each.typeName()).matches());
-  }
-
-  /**
-   * Executes a query under its settings, outside a workspace. After a failure, the rollback
-   * restores them.
-   */
-  StepResult read() throws SQLException, RefusedSql {
-    if (!settings.isEmpty()) {
-      transaction.control().useSettings(settings);
-    }
-    List<StepResult> results = new ArrayList<>();
-    reported(null, "", results);
-    if (!settings.isEmpty()) {
-      transaction.control().useSettings(Map.of());
-    }
-    return step.batch() ? new StepResult.Batch(results) : results.getFirst();
   }
 
   /**
@@ -122,7 +71,6 @@ final class Execution {
               : execute(i, Objects.requireNonNull(analysis.numbered()), split.get(i), then);
       keys = checkBatch(done, keys);
       results.add(done);
-      locks.addAll(analysis.locking().tables());
     }
   }
 
@@ -140,8 +88,7 @@ final class Execution {
     for (SqlStatement each : step.statements()) {
       if (!each.sql().equals(step.statements().get(0).sql())
           || each.keys().wanted()
-          || each.parameters().size() != plan.given()
-          || first.locking().query() != null) {
+          || each.parameters().size() != plan.given()) {
         return false;
       }
       values.add(plan.bind(each.parameters(), ids == null ? List.of() : split.get(values.size())));
@@ -152,7 +99,6 @@ final class Execution {
     long[] counts = engine.executeTogether(plan.sql() + comment, values);
     if (counts != null) {
       Arrays.stream(counts).mapToObj(Execution::counted).forEach(results::add);
-      locks.addAll(first.locking().tables());
     }
     return counts != null;
   }
@@ -182,7 +128,7 @@ final class Execution {
             Objects.requireNonNull(analysis.numbered())
                 .bind(statement.parameters(), Objects.requireNonNullElse(ids, List.of())));
     results.add(counted(sum.rows()));
-    locks.addAll(analysis.locking().tables());
+
     return sum.recording();
   }
 
@@ -212,57 +158,20 @@ final class Execution {
     return new StepResult.Done(SqlResult.ofCount(rows), Ordering.NONE);
   }
 
-  /** Takes the keys of locks from the rows, and removes them. */
-  private SqlRows withoutHidden(SqlRows rows, Locking locking) throws RefusedSql {
-    int own = rows.columns().size() - locking.keyed().size();
-    if (own == 0) {
-      throw Refusals.of("0A000", "the result has no columns; select at least one value");
-    }
-    addKeys(locking, rows.rows(), own, rows.rows().size());
-    return new SqlRows(
-        rows.columns().subList(0, own),
-        rows.rows().stream().map(row -> Arrays.copyOf(row, own)).toList());
-  }
-
-  private void addKeys(Locking locking, List<Object[]> rows, int firstColumn, long count) {
-    if (count > RowLock.ROWS_MAX) {
-      locks.addAll(locking.keyed());
-    } else {
-      rows.forEach(row -> addKeys(locking, row, firstColumn));
-    }
-  }
-
-  private void addKeys(Locking locking, Object[] row, int firstColumn) {
-    for (int i = 0; i < locking.keyed().size(); i++) {
-      addKey(locking.keyed().get(i), row[firstColumn + i]);
-    }
-  }
-
-  /** Null stands for no row. */
-  private void addKey(RowLock lock, @Nullable Object value) {
-    if (value instanceof String text) {
-      locks.add(lock.on(RowLock.keyOf(text)));
-    }
-  }
-
   private StepResult.Done execute(int index, Plan plan, List<Long> ids, String then)
       throws SQLException, RefusedSql {
     SqlStatement statement = step.statements().get(index);
-    Locking locking = step.analyses().get(index).locking();
-    String query = locking.query();
+
     SqlResult result =
         transaction.execute(
-            (query == null ? plan.sql() : query) + comment + then,
+            plan.sql() + comment + then,
             plan.bind(statement.parameters(), ids),
-            query == null ? statement.maxRows() : 0,
+            statement.maxRows(),
             statement.keys());
     if (!result.isQuery()) {
       return new StepResult.Done(result, Ordering.NONE);
     }
-    return shown(
-        index,
-        plan,
-        query == null ? result.rowsOrNull() : withoutHidden(result.rowsOrNull(), locking));
+    return shown(index, plan, result.rowsOrNull());
   }
 
   private StepResult.Done shown(int index, Plan plan, SqlRows found) {

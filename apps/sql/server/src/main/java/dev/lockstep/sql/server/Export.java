@@ -9,13 +9,11 @@ import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlRows;
-import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.EngineTransaction;
-import dev.lockstep.sql.server.engine.LockTargets;
 import dev.lockstep.sql.server.engine.ScriptSource;
 import dev.lockstep.sql.server.engine.TableInfo;
 import java.sql.SQLException;
@@ -33,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers an {@link ExportRequest} for one transaction. The script repeats all DDL statements,
  * removes foreign keys and disables triggers, has the rows of the snapshot, and restores the keys
- * and triggers. DDL ends all such transactions, so the schema is that of the snapshot.
+ * and triggers. The schema must be that of the snapshot.
  */
 @NullMarked
 final class Export {
@@ -54,28 +52,24 @@ final class Export {
   private final Deque<TableInfo> tables = new ArrayDeque<>();
   private final Deque<String> after = new ArrayDeque<>();
   private @Nullable ScriptSource source;
+  private int pagesRead;
+  private List<Object[]> last = List.of();
 
   Export(Database database, EngineTransaction transaction) {
     this.database = database;
     this.transaction = transaction;
   }
 
-  /** The query of a step that belongs to an export; null for any other step. */
-  static @Nullable String requestOf(SqlStep step) {
-    String sql =
-        step instanceof SqlStep.Checked checked && checked.step() instanceof SqlStep.Execute execute
-            ? execute.statement().sql()
-            : null;
-    return ExportRequest.NEXT.equals(sql) || ExportRequest.isOfSequences(sql) ? sql : null;
-  }
-
-  StepResult answer(String request) throws SQLException, RefusedSql {
-    if (!request.equals(ExportRequest.NEXT)) {
-      throw Refusals.of("25006", "this part of an export needs auto-commit");
+  /** A committee may ask for a page again, and a replica that joins it passes the earlier ones. */
+  StepResult page(int number) throws SQLException, RefusedSql {
+    if (number < pagesRead - 1) {
+      throw Refusals.of("55000", "an export goes forward only");
     }
-    List<Object[]> page = new ArrayList<>();
-    fill(page);
-    return result(page);
+    for (; pagesRead <= number && (pagesRead == 0 || !last.isEmpty()); pagesRead++) {
+      last = new ArrayList<>();
+      fill(last);
+    }
+    return result(last);
   }
 
   /** Answers {@link SqlCommand.ListSequences}. */
@@ -160,7 +154,7 @@ final class Export {
     List<String> path =
         SessionScope.isOne(schema) ? SessionScope.parse(schema).path() : List.of(schema);
     if (!path.isEmpty() && !SessionScope.namesOf(schema).equals(SessionScope.namesOf(current))) {
-      before.add("SET search_path TO " + LockTargets.list("", path));
+      before.add("SET search_path TO " + Dialect.list(path));
     }
     return schema;
   }

@@ -36,8 +36,7 @@ record LoggedStatement(
 
   /** Why it is logged. */
   enum Kind {
-    /** {@code LOCK TABLE}, which only its committee needs. */
-    LOCK,
+
     /** {@code SET CONSTRAINTS}, under which later ones run. */
     SETTING,
     DEFINITION,

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
@@ -55,8 +56,12 @@ final class MigrationLoad {
   void into(Database database, ReplicatedState state)
       throws IOException, SQLException, MigrationRefused {
     state.commands = contents.commands();
-    state.changedMicros = nowMicros;
-    state.hasPostgresDefaults = contents.hasPostgresDefaults();
+    // Its programs had one snapshot by default, and locks that showed their earlier holders'
+    // commits.
+    // No other level of PostgreSQL protects both kinds of program.
+    state.sessionIsolation = Isolation.SERIALIZABLE;
+    state.frontIsolation =
+        contents.hasPostgresDefaults() ? Isolation.READ_COMMITTED : Isolation.SERIALIZABLE;
     contents.definitions().forEach(each -> state.define(each, Footprint.LASTING));
     replacements.keySet().stream()
         .filter(

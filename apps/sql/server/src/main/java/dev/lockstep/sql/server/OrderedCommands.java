@@ -32,7 +32,7 @@ final class OrderedCommands {
 
   private final int self;
   private final Database database;
-  private final Speculation speculation;
+  private final Workspaces workspaces;
   private final Verification verification;
   private final Outcomes outcomes;
   private final Host host;
@@ -46,7 +46,7 @@ final class OrderedCommands {
   OrderedCommands(
       int self,
       Members founders,
-      Speculation speculation,
+      Workspaces workspaces,
       SqlSettings settings,
       Verification verification,
       Outcomes outcomes,
@@ -54,15 +54,15 @@ final class OrderedCommands {
       throws SQLException {
     this.self = self;
 
-    this.speculation = speculation;
+    this.workspaces = workspaces;
     this.verification = verification;
     this.outcomes = outcomes;
     this.host = host;
-    database = speculation.database();
+    database = workspaces.database();
 
     state = new ReplicatedState(founders);
     database.clear(state);
-    questions = new Questions(database, speculation);
+    questions = new Questions(database);
     bases = new Bases(database, settings, state);
     resume();
   }
@@ -71,8 +71,8 @@ final class OrderedCommands {
     return state;
   }
 
-  SqlReply ask(byte[] query, UUID client) throws RefusedException {
-    return questions.answer(SqlCommand.decode(query), client, state);
+  SqlReply ask(byte[] query) throws RefusedException {
+    return questions.answer(SqlCommand.decode(query), state);
   }
 
   /**
@@ -91,14 +91,14 @@ final class OrderedCommands {
 
   /** Lets committees' statements go on, on the state as it is now. */
   private void resume() {
-    speculation.workspaces().resume(mastership().standing(nowMicros));
+    workspaces.resume(mastership().standing(nowMicros));
   }
 
   private SqlReply carryOut(Base.Executed earlier, Members members, boolean replaying) {
     Base.Entry entry = earlier.entry();
     Outcomes.Name name = Outcomes.Name.of(state.commands + 1, entry);
     long now = entry.context().timestampMicros();
-    state.sequences.enter(entry.context().batch().numberFloor());
+    state.sequences.enter(entry.context().batch().numberFloor(), state.commands + 1);
     try {
       SqlCommand command = SqlCommand.decode(entry.command());
       if (command instanceof SqlCommand.Pin pin) {
@@ -108,7 +108,7 @@ final class OrderedCommands {
                 pin.attempt(),
                 now);
       } else if (questions.isQuestion(command)) {
-        return questions.answer(command, entry.context().client(), state);
+        return questions.answer(command, state);
       }
       if (!members.equals(state.members)) {
         mastership().follow(members);
@@ -118,9 +118,9 @@ final class OrderedCommands {
       state.commands++;
       boolean changes = command instanceof SqlCommand.Publish || command instanceof SqlCommand.Part;
       if (changes) {
-        speculation.workspaces().host().expect(state.version + 1);
+        workspaces.host().expect(state.version + 1);
       }
-      boolean remembered = changes && !replaying && speculation.isVerified();
+      boolean remembered = changes && !replaying && workspaces.isVerified();
       Long expected = remembered ? outcomes.begin(name) : null;
       Transactions transactions = transactions();
 
@@ -128,6 +128,9 @@ final class OrderedCommands {
       SqlReply reply =
           outcomes.isSkipped(name) ? skip(command) : execute(transactions, command, entry);
 
+      if (state.sequences.hasEndedLease() && !changes) {
+        state.version++; // so that later statements wait for this command
+      }
       long outcome = transactions.outcome();
       Base.Executed executed = outcomes.compare(name, earlier, expected, outcome);
       before.add(executed, transactions.rows());
@@ -158,7 +161,7 @@ final class OrderedCommands {
 
   private SqlReply skip(SqlCommand command) {
     if (command instanceof SqlCommand.Publish || command instanceof SqlCommand.Part) {
-      speculation.workspaces().giveWay();
+      workspaces.giveWay();
     }
     return SqlReply.Failed.of("57000", "an operator has told the replicas to skip this command");
   }
@@ -168,7 +171,7 @@ final class OrderedCommands {
   }
 
   private Transactions transactions() {
-    return new Transactions(speculation, verification, bases, state, mastership());
+    return new Transactions(workspaces, verification, bases, state, mastership());
   }
 
   private SqlReply execute(Transactions transactions, SqlCommand command, Base.Entry entry) {
@@ -183,9 +186,8 @@ final class OrderedCommands {
         case SqlCommand.MoveSequences move -> database.sequences().move(move.moves());
         case SqlCommand.ListSequences list -> Export.of(database.sequences(), list.raisedBy());
         case SqlCommand.RecordLocale locale -> record(locale, context.instance());
-        case SqlCommand.SharedLock shared ->
-            state.locks.executeShared(client, shared.lock(), now, this::release);
-        case SqlCommand.Lock lock -> state.locks.execute(client, lock, now, this::release);
+        case SqlCommand.SharedLock shared -> state.locks.executeShared(client, shared.lock(), now);
+        case SqlCommand.Lock lock -> state.locks.execute(client, lock, now);
         case SqlCommand.Verify _ -> new SqlReply.Verifying(state.commands);
         case SqlCommand.Repair repair -> host.repair(repair);
         case SqlCommand.Replace replace -> {
@@ -197,10 +199,6 @@ final class OrderedCommands {
     } catch (RefusedException e) {
       return malformed(e);
     }
-  }
-
-  private void release(long key) {
-    database.locks().release(key, state.version);
   }
 
   /** From now on a replica with another locale stops. */
@@ -215,8 +213,8 @@ final class OrderedCommands {
 
   /** Ends all transactions in this replica's engine. */
   private void drop() {
-    speculation.workspaces().endAll();
-    speculation.endReads();
+    workspaces.endAll();
+
     bases.retireAndAwait();
     verification.awaitReaders();
     verification.fingerprints().forget();
@@ -225,7 +223,7 @@ final class OrderedCommands {
   /** The state as of the last command. */
   Snapshot snapshot() {
     Snapshot rows = bases.current().snapshot();
-    AtomicInteger copies = speculation.workspaces().host().copies();
+    AtomicInteger copies = workspaces.host().copies();
     return new Snapshot() {
       @Override
       public void writeTo(OutputStream out) throws IOException {
@@ -247,7 +245,7 @@ final class OrderedCommands {
   /** Leaves the engine to others, and serves no session, until another state is taken up. */
   void suspend() {
     drop();
-    speculation.workspaces().resume(null);
+    workspaces.resume(null);
   }
 
   /** Serves a state that the database has been given since {@link #suspend}. */

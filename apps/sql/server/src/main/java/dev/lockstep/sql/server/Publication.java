@@ -2,7 +2,6 @@ package dev.lockstep.sql.server;
 
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.Certificate;
-import dev.lockstep.sql.message.Endorsement;
 import dev.lockstep.sql.message.Notification;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
@@ -43,7 +42,7 @@ final class Publication {
           "the rows that a statement wrote cannot be written again in UTC and with the default settings, as a checkpoint would load them; make the table's constraints independent of settings, or use plain INSERT, UPDATE and DELETE");
 
   private final Database database;
-  private final Speculation speculation;
+  private final Workspaces workspaces;
   private final Certificate certificate;
   private final List<String> usedTables;
   private final List<StatementEffect> effects;
@@ -55,9 +54,9 @@ final class Publication {
   private final long since;
 
   /** For a certificate with valid endorsements and at least one effect. */
-  Publication(Speculation speculation, SqlCommand.Publish command) throws RefusedException {
-    database = speculation.database();
-    this.speculation = speculation;
+  Publication(Workspaces workspaces, SqlCommand.Publish command) throws RefusedException {
+    database = workspaces.database();
+    this.workspaces = workspaces;
 
     certificate = command.certificate();
     usedTables = command.tables();
@@ -67,7 +66,6 @@ final class Publication {
     since = effects.stream().mapToLong(StatementEffect::version).min().orElseThrow();
     for (StatementEffect effect : effects) {
 
-      changes.locks().addAll(effect.changes().locks());
       changes.sequences().putAll(effect.changes().sequences());
       effect.changes().sequencesBefore().forEach(changes.sequencesBefore()::putIfAbsent);
       written.addAll(effect.tables());
@@ -79,13 +77,11 @@ final class Publication {
     return ByteBuffer.wrap(digest).getLong();
   }
 
-  /** About how many rows it writes or locks. */
+  /** About how many rows it writes. */
   long rows() {
     return effects.stream().anyMatch(StatementEffect::isExecuted)
         ? Bases.ROWS_MAX + 1
-        : Math.max(
-            effects.stream().mapToLong(effect -> effect.changes().size()).sum(),
-            changes.locks().size());
+        : effects.stream().mapToLong(effect -> effect.changes().size()).sum();
   }
 
   boolean defines() {
@@ -94,8 +90,7 @@ final class Publication {
 
   /** It was committed, and has led to this version. */
   void addTo(CommitHistory history, long version) {
-    history.add(changes.locks(), version, tenure);
-    history.addWritten(written, !usedTables.isEmpty(), version);
+    history.add(version, tenure, written, !usedTables.isEmpty());
     if (defines()) {
       history.addDefinition(version);
     }
@@ -127,9 +122,7 @@ final class Publication {
     if (database.history().hasDefinitionSince(since)) {
       return PostgresApplier.Check.CONSTRAINTS_AND_VALUES;
     }
-    return tenure != Endorsement.NO_TENURE
-            && effects.getLast().isChecked()
-            && effects.stream().noneMatch(StatementEffect::isDoubtful)
+    return effects.getLast().isChecked() && effects.stream().noneMatch(StatementEffect::isDoubtful)
         ? PostgresApplier.Check.NOTHING
         : PostgresApplier.Check.CONSTRAINTS;
   }
@@ -149,12 +142,12 @@ final class Publication {
       return execute(workspace, check, beforeDefinition);
     }
     if (!(check == PostgresApplier.Check.NOTHING && commits(workspace, version))) {
-      Set<String> used = new HashSet<>();
-      for (StatementEffect effect : effects) {
-        used.addAll(effect.usedTables());
-        changes.addRows(effect.changes());
+      effects.forEach(effect -> changes.addRows(effect.changes()));
+      Set<String> used = new HashSet<>(written);
+      if (workspace != null) {
+        used.addAll(workspace.lockedTables());
       }
-      speculation.workspaces().host().overlaps().open(used);
+      workspaces.host().overlaps().open(used);
       if (workspace != null) {
         workspace.end();
       }
@@ -175,23 +168,16 @@ final class Publication {
    */
   private @Nullable SqlReply execute(
       @Nullable Workspace workspace, PostgresApplier.Check check, Runnable beforeDefinition) {
-    Workspaces workspaces = speculation.workspaces();
+
     workspaces.hold();
     if (workspace != null) {
       workspace.end();
     }
     if (defines()) {
       workspaces.endDefinitions();
-      speculation.endReads();
       beforeDefinition.run();
-    } else {
-      speculation.pauseReads();
     }
-    try {
-      return new Script(database, effects, check).commit(workspaces::giveWay);
-    } finally {
-      speculation.resumeReads();
-    }
+    return new Script(database, effects, check).commit(workspaces::giveWay);
   }
 
   /**
@@ -203,7 +189,7 @@ final class Publication {
       return false;
     }
     try {
-      speculation.workspaces().host().announce(version);
+      workspaces.host().announce(version);
       workspace.commit();
       return true;
     } catch (SQLException e) {
@@ -215,8 +201,7 @@ final class Publication {
   private PostgresApplier.Outcome apply(PostgresApplier applier, PostgresApplier.Check check) {
     try {
 
-      for (Runnable clearing :
-          List.<Runnable>of(speculation.workspaces()::hold, speculation.workspaces()::giveWay)) {
+      for (Runnable clearing : List.<Runnable>of(workspaces::hold, workspaces::giveWay)) {
         try {
           return applier.commit(changes, check);
         } catch (SQLException e) {

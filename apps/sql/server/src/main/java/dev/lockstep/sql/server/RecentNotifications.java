@@ -1,7 +1,7 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.CommitteeMessage.Notified;
 import dev.lockstep.sql.message.Notification;
+import dev.lockstep.sql.message.SessionMessage.Notified;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

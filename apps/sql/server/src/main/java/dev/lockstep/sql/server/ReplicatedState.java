@@ -3,7 +3,9 @@ package dev.lockstep.sql.server;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.ResultHash;
+import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.server.engine.DatabaseLocale;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,17 +33,18 @@ final class ReplicatedState {
   /** Clients of which suspicions are remembered. */
   static final int SUSPECTING_MAX = 1024;
 
+  /** Counts the commits, and the commands that have ended the lease of a sequence. */
   long version;
-  long commands;
 
-  /** The group's time at the last change. No read-only transaction has an earlier time. */
-  long changedMicros;
+  long commands;
 
   /** The digest of the databases' locale; empty until a client has recorded it. */
   byte[] locale = new byte[0];
 
-  /** False for a database whose PostgreSQL clients have always begun at REPEATABLE READ. */
-  boolean hasPostgresDefaults = true;
+  /** See {@link SqlReply.PropertiesAre#SESSION_ISOLATION}. */
+  Isolation sessionIsolation = Isolation.READ_COMMITTED;
+
+  Isolation frontIsolation = Isolation.READ_COMMITTED;
 
   /**
    * They change only where a {@link Base} begins, so its commands can be repeated without a view.
@@ -143,7 +146,11 @@ final class ReplicatedState {
   List<byte[]> encode() {
     ByteWriter out = new ByteWriter();
     members.write(out);
-    out.i64(version).i64(commands).i64(changedMicros).bytes(locale).flag(hasPostgresDefaults);
+    out.i64(version)
+        .i64(commands)
+        .bytes(locale)
+        .u8(sessionIsolation.ordinal())
+        .u8(frontIsolation.ordinal());
     out.i64(epoch).i32(suspicions.size());
     suspicions.forEach((client, of) ->
         out.i64(client.getMostSignificantBits())
@@ -171,9 +178,10 @@ final class ReplicatedState {
     ReplicatedState state = new ReplicatedState(Members.read(in));
     state.version = in.i64();
     state.commands = in.i64();
-    state.changedMicros = in.i64();
+
     state.locale = in.bytes(ResultHash.BYTES);
-    state.hasPostgresDefaults = in.flag();
+    state.sessionIsolation = in.constant(Isolation.values());
+    state.frontIsolation = in.constant(Isolation.values());
     state.epoch = in.i64();
     for (int i = in.count(28); i > 0; i--) {
       state.suspicions.put(new UUID(in.i64(), in.i64()), new Suspicions(in.i32(), in.i64()));

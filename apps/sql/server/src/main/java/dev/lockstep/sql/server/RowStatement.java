@@ -1,8 +1,7 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.CommitteeMessage.Reply;
-import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.Notes;
+import dev.lockstep.sql.message.SessionMessage.Reply;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
@@ -48,11 +47,6 @@ final class RowStatement {
     if (step.has(Trait.SKIPS)) {
       run.flags.add(Notes.Flag.SKIPS);
     }
-    // A statement that reads only the rows that it writes gains nothing from a snapshot.
-    run.readsCommitted |=
-        run.header.isAlone()
-            && run.header.isolation() == Isolation.SNAPSHOT
-            && step.mode() == Analysis.Mode.DIRECT;
     if (!run.task.outgrown.isEmpty()) {
       return inBulk(checked);
     }
@@ -142,11 +136,11 @@ final class RowStatement {
         trace =
             recording == null
                 ? engine.trace(step.has(Trait.CODE))
-                : PostgresWorkspace.Trace.of(recording.changes());
+                : PostgresWorkspace.Trace.of(recording.changes(), recording.tables());
       } finally {
         run.task.end();
       }
-      trace.rows().locks().addAll(execution.locks());
+
       LoggedStatement statement = lastingOrNull(step);
       if (recording != null && !recording.hasRows()) {
         if (!mayBeLogged || !steady.holdsSteady(engine)) {
@@ -203,7 +197,7 @@ final class RowStatement {
     return step.lastingStatement().isEmpty()
         ? null
         : LoggedStatement.of(
-            step.has(Trait.LOCKS_TABLE) ? LoggedStatement.Kind.LOCK : LoggedStatement.Kind.SETTING,
+            LoggedStatement.Kind.SETTING,
             run.call.schema(),
             step.lastingStatement(),
             run.circumstances());

@@ -66,7 +66,7 @@ record Script(Database database, List<StatementEffect> effects, PostgresApplier.
       if (!database.engine().isVerdict(e)) {
         throw e;
       }
-      return new SqlReply.Failed(TransactionRun.failureOf(database, e));
+      return new SqlReply.Failed(Failures.of(database, e));
     } catch (DatabaseBroken | Database.Disturbed e) {
       if (e.getCause() instanceof SQLException failure) {
         throw failure;
@@ -87,7 +87,7 @@ record Script(Database database, List<StatementEffect> effects, PostgresApplier.
     RowChanges rows = new RowChanges();
     for (StatementEffect effect : effects) {
       LoggedStatement statement = effect.statement();
-      if (statement != null && statement.kind() != LoggedStatement.Kind.LOCK) {
+      if (statement != null) {
         if (!write(rows) || !execute(statement, lockMillis)) {
           return false;
         }

@@ -3,6 +3,7 @@ package dev.lockstep.sql.server;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.message.DrawnId;
 import dev.lockstep.sql.message.DrawnRange;
 import dev.lockstep.sql.message.SequenceMove;
 import dev.lockstep.sql.message.SqlCommand;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The positions of all sequences . They are replicated state: the engine's own sequences are set
+ * The positions of all sequences. They are replicated state: the engine's own sequences are set
  * from here before anything uses them. The service thread writes; any thread reads.
  */
 @NullMarked
@@ -35,13 +36,41 @@ final class Sequences {
    */
   private final Map<String, Long> generations = new ConcurrentSkipListMap<>();
 
+  /** By sequence; see {@link DrawnId#lease}. */
+  private final Map<String, Lease> leases = new ConcurrentSkipListMap<>();
+
   private volatile long floor;
+  private long command;
+  private boolean hasEndedLease;
+
+  /** Only this holder has moved a sequence since a position of the order. */
+  private record Lease(long holder, long since) {
+    static final Lease NONE = new Lease(0, 0);
+  }
 
   Sequences() {}
 
-  /** Before each ordered command, with the floor of its context. */
-  void enter(long numberFloor) {
+  /** Before each ordered command, with the floor of its context and its position. */
+  void enter(long numberFloor, long position) {
     floor = numberFloor;
+    command = position;
+    hasEndedLease = false;
+  }
+
+  /** Whether the present command has. */
+  boolean hasEndedLease() {
+    return hasEndedLease;
+  }
+
+  /** Whether a value may still be used. One from a lease that this replica has yet to see may. */
+  boolean isCurrent(String sequence, DrawnId id) {
+    return id.lease() >= leases.getOrDefault(sequence, Lease.NONE).since;
+  }
+
+  private Lease lend(String sequence, long holder) {
+    Lease lease = new Lease(holder, command);
+    hasEndedLease |= leases.put(sequence, lease) != null;
+    return lease;
   }
 
   /** Whether a discarded history may have given out its next values. A cycle repeats anyway. */
@@ -144,7 +173,12 @@ final class Sequences {
     try {
       String sequence = known(reserve.source());
 
-      return new SqlReply.Reserved(take(sequence, reserve.count()), state(sequence).increment());
+      long first = take(sequence, reserve.count());
+      Lease lease = leases.get(sequence);
+      if (lease == null || lease.holder != reserve.holder()) {
+        lease = lend(sequence, reserve.holder());
+      }
+      return new SqlReply.Reserved(first, state(sequence).increment(), lease.since);
     } catch (RefusedSql e) {
       return new SqlReply.Failed(e.failure());
     }
@@ -153,6 +187,9 @@ final class Sequences {
   /** A committed transaction has called {@code setval}. */
   void set(Map<String, SequenceState> moved) {
     moved.forEach(states::replace);
+    moved.keySet().stream()
+        .filter(leases::containsKey)
+        .forEach(name -> lend(name, Lease.NONE.holder));
     moved
         .keySet()
         .forEach(name -> generations.computeIfPresent(name, (any, old) -> Math.max(old, floor)));
@@ -192,6 +229,7 @@ final class Sequences {
     states.keySet().retainAll(now.keySet());
 
     generations.keySet().retainAll(now.keySet());
+    leases.keySet().retainAll(now.keySet());
     now.forEach((name, state) -> {
       SequenceState before = states.put(name, state);
       if (before == null || !before.continuesLike(state)) {
@@ -210,6 +248,7 @@ final class Sequences {
     Sequences copy = new Sequences();
     copy.states.putAll(states);
     copy.generations.putAll(generations);
+    copy.leases.putAll(leases);
     return copy;
   }
 
@@ -219,17 +258,24 @@ final class Sequences {
     states.putAll(earlier.states);
     generations.clear();
     generations.putAll(earlier.generations);
+    leases.clear();
+    leases.putAll(earlier.leases);
   }
 
   void write(ByteWriter out) {
     SequenceState.write(out, states);
     generations.values().forEach(out::i64);
+    out.i32(leases.size());
+    leases.forEach((name, lease) -> out.text(name).i64(lease.holder).i64(lease.since));
   }
 
   void read(ByteReader in) throws RefusedException {
     states.putAll(SequenceState.read(in));
     for (String name : states.keySet()) {
       generations.put(name, in.i64());
+    }
+    for (int i = in.count(2 * Long.BYTES); i > 0; i--) {
+      leases.put(in.string(Integer.MAX_VALUE), new Lease(in.i64(), in.i64()));
     }
   }
 }

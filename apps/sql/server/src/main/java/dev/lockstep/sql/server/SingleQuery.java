@@ -1,15 +1,15 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.sql.message.Call;
-import dev.lockstep.sql.message.CommitteeMessage.Header;
-import dev.lockstep.sql.message.CommitteeMessage.Reply;
-import dev.lockstep.sql.message.CommitteeMessage.Request;
-import dev.lockstep.sql.message.CommitteeMessage.Run;
-import dev.lockstep.sql.message.CommitteeMessage.State;
-import dev.lockstep.sql.message.CommitteeMessage.Turn;
 import dev.lockstep.sql.message.Endorsement;
 import dev.lockstep.sql.message.Notes;
 import dev.lockstep.sql.message.SessionMessage;
+import dev.lockstep.sql.message.SessionMessage.Header;
+import dev.lockstep.sql.message.SessionMessage.Reply;
+import dev.lockstep.sql.message.SessionMessage.Request;
+import dev.lockstep.sql.message.SessionMessage.Run;
+import dev.lockstep.sql.message.SessionMessage.State;
+import dev.lockstep.sql.message.SessionMessage.Turn;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
@@ -59,6 +59,7 @@ final class SingleQuery {
               Endorsement.NONE);
         }
       }
+      return Reply.of(request, State.GONE);
     } catch (RefusedSql e) {
       // The client finds out why in the usual way.
     } catch (Database.Disturbed e) {
@@ -72,7 +73,7 @@ final class SingleQuery {
         return null;
       }
     }
-    return Reply.of(request, State.GONE);
+    return Reply.of(request, State.BLOCKED);
   }
 
   private static StepResult execute(
@@ -92,7 +93,7 @@ final class SingleQuery {
                 settings,
                 0,
                 header.timeMicros(),
-                StepRunner.seed(header.seed(), 0),
+                StatementRun.seed(header.seed(), 0),
                 Map.of(),
                 step.mayTakeLong(),
                 false));

@@ -4,7 +4,6 @@ import dev.lockstep.network.ClientConnection;
 import dev.lockstep.network.ClientListener;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.services.command.RefusedException;
-import dev.lockstep.sql.message.CommitteeMessage;
 import dev.lockstep.sql.message.Notes;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.Standing;
@@ -17,7 +16,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +30,7 @@ final class SqlEndpoint implements ClientListener.Handler {
   private static final StepResult MAY_NOT_WRITE =
       new StepResult.Failed("42501", "this client lacks the right write; see 'lockstep grant'");
 
-  private final Speculation speculation;
+  private final Workspaces workspaces;
   private final Verification verification;
   private final SessionRights rights;
   private final UnaryOperator<SessionMessage.Answer> answersPass;
@@ -44,11 +42,11 @@ final class SqlEndpoint implements ClientListener.Handler {
    * @param answersPass what every answer passes on its way out: tests put lies there; null drops it
    */
   SqlEndpoint(
-      Speculation speculation,
+      Workspaces workspaces,
       Verification verification,
       SessionRights rights,
       UnaryOperator<SessionMessage.Answer> answersPass) {
-    this.speculation = speculation;
+    this.workspaces = workspaces;
     this.verification = verification;
     this.rights = rights;
     this.answersPass = answersPass;
@@ -84,40 +82,27 @@ final class SqlEndpoint implements ClientListener.Handler {
     }
     SessionMessage decoded;
     try {
-      if (CommitteeMessage.isOne(message)) {
-        onMessage(connection, CommitteeMessage.decode(message), message.length);
-        return;
-      }
       decoded = SessionMessage.decode(message);
     } catch (RefusedException e) {
       badMessages.increment();
       connection.close();
       return;
     }
-    if (decoded instanceof SessionMessage.Operation operation) {
-      speculation.operation(client, operation, message.length, answersTo(connection));
-    } else if (decoded instanceof SessionMessage.Cancel cancel) {
-      speculation.cancel(client, cancel.transaction());
-    } else if (decoded instanceof SessionMessage.End end) {
-      speculation.end(client, end.transaction());
-    } else {
-      badMessages.increment();
-    }
+    onMessage(connection, decoded, message.length);
   }
 
-  private void onMessage(ClientConnection connection, CommitteeMessage message, int bytes) {
-    Workspaces workspaces = speculation.workspaces();
+  private void onMessage(ClientConnection connection, SessionMessage message, int bytes) {
+
     WorkspaceOwner owner = owners.computeIfAbsent(connection, any -> new WorkspaceOwner());
     owner.heard();
-    if (message instanceof CommitteeMessage.Request request
+    if (message instanceof SessionMessage.Request request
         && mayLockRows(request)
         && !rights.of(connection).mayWrite()) {
       send(
           connection,
-          CommitteeMessage.Reply.of(
-                  request, CommitteeMessage.State.DONE, 0, MAY_NOT_WRITE, Notes.NONE)
+          SessionMessage.Reply.of(request, SessionMessage.State.DONE, 0, MAY_NOT_WRITE, Notes.NONE)
               .encode());
-    } else if (message instanceof CommitteeMessage.Request request) {
+    } else if (message instanceof SessionMessage.Request request) {
       workspaces.request(
           uuid(connection.client()),
           owner,
@@ -130,17 +115,17 @@ final class SqlEndpoint implements ClientListener.Handler {
                 if (passed != null) {
                   send(
                       connection,
-                      new CommitteeMessage.Reply(
+                      new SessionMessage.Reply(
                               reply.state(), passed, reply.notes(), reply.endorsement())
                           .encode());
                 }
               }));
-    } else if (message instanceof CommitteeMessage.Inquiry inquiry) {
+    } else if (message instanceof SessionMessage.Inquiry inquiry) {
       report(connection, inquiry.number());
 
-    } else if (message instanceof CommitteeMessage.Listen listen) {
+    } else if (message instanceof SessionMessage.Listen listen) {
       if (workspaces.standing() != null) {
-        speculation
+        workspaces
             .database()
             .notifications()
             .listen(connection, listen.after(), notified -> send(connection, notified.encode()));
@@ -151,24 +136,14 @@ final class SqlEndpoint implements ClientListener.Handler {
   }
 
   private void report(ClientConnection connection, long number) {
-    Standing standing = speculation.workspaces().standing();
+    Standing standing = workspaces.standing();
     if (standing != null) {
-      send(connection, new CommitteeMessage.Report(number, standing).encode());
+      send(connection, new SessionMessage.Report(number, standing).encode());
     }
   }
 
-  private static boolean mayLockRows(CommitteeMessage.Request request) {
-    return request.work() instanceof CommitteeMessage.Restore
-        || (request.work() instanceof CommitteeMessage.Run && !request.header().isReadOnly());
-  }
-
-  private Consumer<SessionMessage.Answer> answersTo(ClientConnection connection) {
-    return answer -> {
-      SessionMessage.Answer passed = answersPass.apply(answer);
-      if (passed != null) {
-        send(connection, passed);
-      }
-    };
+  private static boolean mayLockRows(SessionMessage.Request request) {
+    return request.work() instanceof SessionMessage.Run && !request.header().isReadOnly();
   }
 
   private void send(ClientConnection connection, SessionMessage message) {
@@ -199,19 +174,16 @@ final class SqlEndpoint implements ClientListener.Handler {
   @Override
   public void onDisconnected(ClientConnection connection) {
     Optional.ofNullable(owners.remove(connection)).ifPresent(WorkspaceOwner::closed);
-    speculation.database().notifications().forget(connection);
+    workspaces.database().notifications().forget(connection);
     UUID client = uuid(connection.client());
-    Set<ClientConnection> left =
-        connections.computeIfPresent(
-            client,
-            (id, known) -> {
-              Set<ClientConnection> rest = new HashSet<>(known);
-              rest.remove(connection);
-              return rest.isEmpty() ? null : rest;
-            });
-    if (left == null) {
-      speculation.gone(client);
-    }
+
+    connections.computeIfPresent(
+        client,
+        (id, known) -> {
+          Set<ClientConnection> rest = new HashSet<>(known);
+          rest.remove(connection);
+          return rest.isEmpty() ? null : rest;
+        });
   }
 
   /** Sends a digest to every connection of a client. Any thread. */

@@ -160,7 +160,7 @@ public final class SqlReplica implements AutoCloseable {
     List<CertifiedView> views = folder == null ? List.of() : folder.views().chain();
     View known = views.isEmpty() ? cluster.view() : views.get(views.size() - 1).view();
     SessionRights rights = new SessionRights(known);
-    endpoint = new SqlEndpoint(service.speculation(), verification, rights, builder.answersPass);
+    endpoint = new SqlEndpoint(service.workspaces(), verification, rights, builder.answersPass);
     verification.sendTo(endpoint::send);
     port =
         new SessionPort(

@@ -74,7 +74,7 @@ public final class SqlService
   private final int self;
   private final int replicas;
   private final Database database;
-  private final Speculation speculation;
+  private final Workspaces workspaces;
   private final Verification verification;
   private final Observer observer;
 
@@ -131,8 +131,8 @@ public final class SqlService
     this.verification = verification;
     this.observer = observer;
     database = new Database(engine);
-    speculation =
-        new Speculation(
+    workspaces =
+        new Workspaces(
             self,
             database,
             verification,
@@ -148,11 +148,11 @@ public final class SqlService
     trials = new TrialLoads(self, database.locale(), this::load, this::onError);
     commands =
         new OrderedCommands(
-            self, members, speculation, settings, verification, outcomes, new Running());
+            self, members, workspaces, settings, verification, outcomes, new Running());
   }
 
-  Speculation speculation() {
-    return speculation;
+  Workspaces workspaces() {
+    return workspaces;
   }
 
   /** Commands of the order that the database has done. Any thread. */
@@ -220,7 +220,7 @@ public final class SqlService
     @Override
     public void verify(long position, UUID client) {
       // Who asks again and again is answered by fewer replicas, or none.
-      if (speculation.isVerified() && verification.hasRoom(client)) {
+      if (workspaces.isVerified() && verification.hasRoom(client)) {
         EngineTransaction reader = database.begin("", Engine.Patience.UNLIMITED);
         verification.begin(position, client, reader, database.tables(), SqlService.this::onBroken);
       }
@@ -262,7 +262,7 @@ public final class SqlService
       return broken().encode();
     }
     try {
-      return commands.ask(query, context.client()).encode();
+      return commands.ask(query).encode();
     } catch (RefusedException e) {
       return failed("08P01", e.getMessage()).encode();
     } catch (DatabaseBroken e) {
@@ -275,9 +275,7 @@ public final class SqlService
 
   private SqlReply repair(SqlCommand.Repair repair) {
     if (verification.isReading()) {
-      speculation
-          .workspaces()
-          .endDefinitions(); // the judgement waits for a digest, and that for their locks
+      workspaces.endDefinitions(); // the judgement waits for a digest, and that for their locks
     }
     Verification.Judgement judgement = verification.judge(repair, commands.state().members);
     if (judgement.diverged() && !diverged) {
@@ -323,7 +321,7 @@ public final class SqlService
     host.runInBackground(() -> {
       openTrials();
 
-      verification.fingerprints().watch(host, speculation::isVerified, () -> members);
+      verification.fingerprints().watch(host, workspaces::isVerified, () -> members);
     });
   }
 
@@ -444,19 +442,19 @@ public final class SqlService
 
   @Override
   public void onUnverified() {
-    speculation.setVerified(false);
+    workspaces.setVerified(false);
   }
 
   @Override
   public void onVerified() {
-    speculation.setVerified(true);
+    workspaces.setVerified(true);
   }
 
   /** Ends all transactions. The engine stays open. */
   @Override
   public void close() {
     trials.close();
-    speculation.close();
+    workspaces.close();
     verification.close();
     outcomes.close();
     if (loadedOrNull != null) {

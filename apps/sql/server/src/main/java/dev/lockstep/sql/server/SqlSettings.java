@@ -20,8 +20,8 @@ public record SqlSettings(int transactionsMax, int transactionsPerClientMax, lon
     }
   }
 
-  /** 200 transactions at a time, 4 MiB of commands. */
+  /** 500 transactions at a time, 4 MiB of commands. */
   public static SqlSettings defaults() {
-    return new SqlSettings(200, 150, 4L << 20);
+    return new SqlSettings(500, 300, 4L << 20);
   }
 }

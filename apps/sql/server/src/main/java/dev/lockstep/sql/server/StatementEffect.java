@@ -7,9 +7,7 @@ import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.Notification;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.engine.RowChanges;
-import dev.lockstep.sql.server.engine.RowLock;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,19 +18,15 @@ import org.jspecify.annotations.Nullable;
  * All that the order needs to know of one statement that a committee has run.
  *
  * @param version its locks have held since the database had so many commits
- * @param showsEarlierHolders whether any conflicting lock since then counts, as at {@link
- *     Isolation#SNAPSHOT}
  * @param isChecked whether the engine has checked all constraints, also the deferred ones
  * @param isDoubtful whether its rows may not be what the engine has checked: a CHECK may have
  *     passed only under the settings of its session, or a function may have forged them
- * @param tables those whose rows it has written, as {@link RowLock}s name them
+ * @param tables those whose rows it has written, by the names of their roots
  * @param steady the tables that no commit may have written since its version
- * @param changes with all its locks
  */
 @NullMarked
 record StatementEffect(
     long version,
-    boolean showsEarlierHolders,
     boolean isChecked,
     boolean isDoubtful,
     Set<String> tables,
@@ -45,18 +39,11 @@ record StatementEffect(
   /** As parts, joined, cut into effects, and decoded. */
   private static final int COPIES = 4;
 
-  /** What a row, a lock, a statement or a value takes in the heap beside its bytes. */
+  /** What a row, a statement or a value takes in the heap beside its bytes. */
   private static final int ITEM_BYTES = 200;
 
   /** An empty effect takes as much as so many of those. */
   private static final int EFFECT_ITEMS = 5;
-
-  /** The tables that it has written or locked. */
-  Set<String> usedTables() {
-    Set<String> used = new HashSet<>(tables);
-    changes.locks().forEach(lock -> used.add(lock.table()));
-    return used;
-  }
 
   boolean logs(LoggedStatement.Kind kind) {
     return statement != null && statement.kind() == kind;
@@ -69,7 +56,7 @@ record StatementEffect(
 
   /** A bound on the heap that a replica needs to commit it, if it is encoded in so many bytes. */
   long heapBytes(int bytes) {
-    long items = EFFECT_ITEMS + changes.size() + changes.locks().size() + notifications.size();
+    long items = EFFECT_ITEMS + changes.size() + notifications.size();
     if (statement != null) {
       for (SqlStatement each : statement.step().statements()) {
         items += 1 + each.parameters().size();
@@ -79,8 +66,7 @@ record StatementEffect(
   }
 
   byte[] encode() {
-    ByteWriter out =
-        new ByteWriter().i64(version).flag(showsEarlierHolders).flag(isChecked).flag(isDoubtful);
+    ByteWriter out = new ByteWriter().i64(version).flag(isChecked).flag(isDoubtful);
     for (Set<String> names : List.of(tables, steady)) {
       out.i32(names.size());
       new TreeSet<>(names).forEach(out::text);
@@ -101,7 +87,6 @@ record StatementEffect(
       effects.add(
           new StatementEffect(
               in.i64(),
-              in.flag(),
               in.flag(),
               in.flag(),
               names(in),

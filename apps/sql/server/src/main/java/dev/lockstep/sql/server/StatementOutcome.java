@@ -1,11 +1,11 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.sql.message.Certificate;
-import dev.lockstep.sql.message.CommitteeMessage.Reply;
 import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.Notes;
 import dev.lockstep.sql.message.Notification;
 import dev.lockstep.sql.message.SequenceMove;
+import dev.lockstep.sql.message.SessionMessage.Reply;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.StepResult;
@@ -14,7 +14,6 @@ import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.Trait;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import dev.lockstep.sql.server.engine.RowChanges;
-import dev.lockstep.sql.server.engine.RowLock;
 import java.sql.SQLException;
 import java.util.EnumSet;
 import java.util.List;
@@ -67,7 +66,7 @@ final class StatementOutcome {
     }
     // The version comes first: a commit that it counts has been marked as an overlap by then.
     run.chooseVersion();
-    StatementEffect effect = effect(step, trace, statement, after, mayBeForged);
+    StatementEffect effect = effect(step, engine, trace, statement, after, mayBeForged);
     boolean writes =
         effect.isExecuted()
             || !rows.tables().isEmpty()
@@ -92,7 +91,11 @@ final class StatementOutcome {
       return run.failed(SqlFailure.conflict());
     }
     Set<Notes.Flag> all = EnumSet.copyOf(run.flags);
-    if (writes || (!rows.locks().isEmpty() && !run.header.isAlone())) {
+    // The commit of a transaction that has only locked says whether its locks have held.
+    if (writes
+        || (step.has(Trait.LOCKS, Trait.LOCKS_TABLE)
+            && !run.header.isAlone()
+            && !hasFoundNothing())) {
       all.add(Notes.Flag.PUBLISHES);
     }
     if (step.defines()) {
@@ -131,46 +134,40 @@ final class StatementOutcome {
     } else if (after.isChanged() || effect.isExecuted()) {
       engine.requireRoomForLocks();
     }
-    run.workspace.add(encoded, heapBytes, after.with(rows.sequences()), false);
+    run.workspace.add(encoded, heapBytes, after.with(rows.sequences()));
     return run.reply(new StepResult.Wrote(result, encoded), notes);
   }
 
   private StatementEffect effect(
       AnalyzedStep step,
+      PostgresWorkspace engine,
       PostgresWorkspace.Trace trace,
       @Nullable LoggedStatement statement,
       WorkspaceSchema after,
-      boolean mayBeForged) {
-    RowChanges rows = trace.rows();
-    Set<String> written =
-        rows.tables().stream().map(run.database.workspaces()::root).collect(Collectors.toSet());
-    if (statement != null && statement.kind() == LoggedStatement.Kind.CHANGE) {
-      written = lockedTables(rows, Set.of(RowLock.Mode.WRITE));
-    }
+      boolean mayBeForged)
+      throws SQLException {
     return new StatementEffect(
         run.header.isPinned() ? run.header.snapshot() : run.version(),
-        run.header.isolation() == Isolation.SNAPSHOT && !run.readsCommitted,
         run.call.isLast() || !after.database().workspaces().defers(),
         mayBeForged
             || (run.database.workspaces().hasUnstableChecks()
                 && !SessionScope.settingsOf(run.call.schema()).isEmpty()),
-        written,
+        trace.tables().stream().map(run.database.workspaces()::root).collect(Collectors.toSet()),
         // In PostgreSQL a snapshot that follows the lock has all commits of earlier writers.
         step.has(Trait.LOCKS_TABLE) && run.header.isPinned()
-            ? lockedTables(rows, EnumSet.complementOf(EnumSet.of(RowLock.Mode.REFERENCE)))
+            ? engine.tablesClosedToWriters()
             : steady.tables(),
-        rows,
+        trace.rows(),
         trace.notifications().stream()
             .map(each -> new Notification(each.channel(), each.payload(), run.header.origin()))
             .toList(),
         statement);
   }
 
-  private static Set<String> lockedTables(RowChanges rows, Set<RowLock.Mode> modes) {
-    return rows.locks().stream()
-        .filter(lock -> modes.contains(lock.mode()))
-        .map(RowLock::table)
-        .collect(Collectors.toSet());
+  private boolean hasFoundNothing() {
+    return run.results.getFirst() instanceof StepResult.Done done
+        && done.result().isQuery()
+        && done.result().rowsOrNull().rows().isEmpty();
   }
 
   Reply tooLarge(Set<String> written) {

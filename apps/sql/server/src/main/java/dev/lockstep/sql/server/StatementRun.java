@@ -2,14 +2,14 @@ package dev.lockstep.sql.server;
 
 import dev.lockstep.sql.message.Call;
 import dev.lockstep.sql.message.Certificate;
-import dev.lockstep.sql.message.CommitteeMessage.Header;
-import dev.lockstep.sql.message.CommitteeMessage.Reply;
-import dev.lockstep.sql.message.CommitteeMessage.Run;
-import dev.lockstep.sql.message.CommitteeMessage.State;
-import dev.lockstep.sql.message.CommitteeMessage.Turn;
 import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.Notes;
+import dev.lockstep.sql.message.SessionMessage.Header;
+import dev.lockstep.sql.message.SessionMessage.Reply;
+import dev.lockstep.sql.message.SessionMessage.Run;
+import dev.lockstep.sql.message.SessionMessage.State;
+import dev.lockstep.sql.message.SessionMessage.Turn;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
@@ -107,9 +107,13 @@ final class StatementRun {
     }
   }
 
+  /** The seed of the random values of a transaction's step. */
+  static long seed(long ofTransaction, int index) {
+    return ofTransaction ^ (index + 1) * 0x9E3779B97F4A7C15L;
+  }
+
   Plan.Circumstances circumstances() {
-    return new Plan.Circumstances(
-        header.timeMicros(), StepRunner.seed(header.seed(), call.index()));
+    return new Plan.Circumstances(header.timeMicros(), seed(header.seed(), call.index()));
   }
 
   /**

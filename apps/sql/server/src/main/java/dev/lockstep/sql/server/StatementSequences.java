@@ -1,11 +1,11 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.CommitteeMessage.Reply;
-import dev.lockstep.sql.message.CommitteeMessage.State;
-import dev.lockstep.sql.message.CommitteeMessage.Turn;
 import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.DrawnId;
 import dev.lockstep.sql.message.Notes;
+import dev.lockstep.sql.message.SessionMessage.Reply;
+import dev.lockstep.sql.message.SessionMessage.State;
+import dev.lockstep.sql.message.SessionMessage.Turn;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
@@ -106,8 +106,8 @@ final class StatementSequences {
   }
 
   /**
-   * The reserved values for a step whose draws were counted. Null if its client has not given one
-   * for each of {@link #sources}.
+   * The reserved values for a step whose draws were counted. Null if its client has not given a
+   * current one for each of {@link #sources}.
    */
   @Nullable List<Long> idsOrNull(AnalyzedStep step, SqlStep.Checked checked) throws RefusedSql {
     List<String> names = step.drawnSequences();
@@ -122,6 +122,9 @@ final class StatementSequences {
     List<Long> ids = new ArrayList<>();
     Map<String, Long> last = new HashMap<>();
     for (int i = 0; i < given.size(); i++) {
+      if (!run.database.sequences().isCurrent(names.get(i), given.get(i))) {
+        return null;
+      }
       ids.add(run.database.sequences().value(sources.get(i), given.get(i).value()));
       last.put(names.get(i), ids.get(i));
     }

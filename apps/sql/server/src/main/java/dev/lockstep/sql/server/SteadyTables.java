@@ -1,7 +1,7 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.CommitteeMessage.Reply;
-import dev.lockstep.sql.message.CommitteeMessage.Turn;
+import dev.lockstep.sql.message.SessionMessage.Reply;
+import dev.lockstep.sql.message.SessionMessage.Turn;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.StatementRun.Attempt;
 import dev.lockstep.sql.server.WorkspaceTask.Waiting;

@@ -7,7 +7,6 @@ import dev.lockstep.sql.message.Notification;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import java.sql.SQLException;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Transactions {
   private final Database database;
-  private final Speculation speculation;
+  private final Workspaces workspaces;
   private final Verification verification;
   private final Bases bases;
   private final ReplicatedState state;
@@ -28,13 +27,13 @@ final class Transactions {
   private boolean hasRetiredBases;
 
   Transactions(
-      Speculation speculation,
+      Workspaces workspaces,
       Verification verification,
       Bases bases,
       ReplicatedState state,
       Mastership mastership) {
-    database = speculation.database();
-    this.speculation = speculation;
+    database = workspaces.database();
+    this.workspaces = workspaces;
     this.verification = verification;
     this.bases = bases;
     this.state = state;
@@ -73,13 +72,10 @@ final class Transactions {
   SqlReply publish(SqlCommand.Publish command, MessageContext context) throws RefusedException {
     Certificate certificate = command.certificate();
     Workspace workspace =
-        speculation
-            .workspaces()
-            .seize(new TransactionKey(context.client(), certificate.transaction()));
+        workspaces.seize(new TransactionKey(context.client(), certificate.transaction()));
     try {
-      if (certificate.effects().isEmpty()
-          || !Arrays.equals(certificate.previous(), Certificate.start())) {
-        return SqlReply.Failed.of("08P01", "a commit carries all effects of its transaction");
+      if (certificate.effects().isEmpty()) {
+        return SqlReply.Failed.of("08P01", "a commit carries the effects of its transaction");
       } else if (!verification.isCertified(
           context.client(), certificate, context.instance(), state.members)) {
         verification
@@ -89,10 +85,10 @@ final class Transactions {
                 mastership.replace(replica, context.client(), context.timestampMicros()));
         return Publication.PASSED;
       }
-      Publication publication = new Publication(speculation, command);
+      Publication publication = new Publication(workspaces, command);
       return publication.defines() && !command.defines()
           ? SqlReply.Failed.of("08P01", "a commit that changes the schema must ask for that right")
-          : commit(publication, workspace, context.timestampMicros());
+          : commit(publication, workspace);
     } finally {
       if (workspace != null) {
         workspace.end();
@@ -100,7 +96,7 @@ final class Transactions {
     }
   }
 
-  private SqlReply commit(Publication publication, @Nullable Workspace workspace, long now) {
+  private SqlReply commit(Publication publication, @Nullable Workspace workspace) {
     SqlReply failure = publication.refusal();
     failure =
         failure != null
@@ -108,7 +104,7 @@ final class Transactions {
             : publication.commit(workspace, state.version + 1, this::retireBases);
     if (failure == null) {
       state.version++;
-      state.changedMicros = now;
+
       outcome = Outcomes.committed(publication.checksum());
       rows = publication.rows();
       publication.addTo(database.history(), state.version);
@@ -139,9 +135,9 @@ final class Transactions {
   SqlReply pin(TransactionKey key, int attempt, long now) {
     try {
       if (attempt == SqlCommand.Pin.SNAPSHOT) {
-        speculation.workspaces().pin(key, state.version);
+        workspaces.pin(key, state.version);
       } else {
-        speculation.workspaces().start(key, attempt, state.version);
+        workspaces.start(key, attempt, state.version);
       }
     } catch (SQLException e) {
       throw new DatabaseBroken("no transaction can be begun", e);

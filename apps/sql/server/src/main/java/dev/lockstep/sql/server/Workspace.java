@@ -1,8 +1,8 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.sql.message.Certificate;
-import dev.lockstep.sql.message.CommitteeMessage.Header;
-import dev.lockstep.sql.message.CommitteeMessage.Position;
+import dev.lockstep.sql.message.SessionMessage.Header;
+import dev.lockstep.sql.message.SessionMessage.Position;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import dev.lockstep.sql.server.engine.PostgresWorkspaces;
 import java.sql.SQLException;
@@ -45,13 +45,14 @@ final class Workspace {
   private volatile @Nullable PostgresWorkspace engine;
   private long snapshot = Header.NO_SNAPSHOT;
 
-  /**
-   * Whether the engine lacks locks of its effects, which were restored or have lost their session.
-   */
+  /** Whether the server has ended its session. */
   private volatile boolean lacksLocks;
 
   /** The replica's at the first effect. */
   private long tenure;
+
+  /** Its cursor ends with any rollback. */
+  private @Nullable Export export;
 
   private long aliveNanos = System.nanoTime();
 
@@ -104,14 +105,33 @@ final class Workspace {
     return since == null ? 0 : now - since;
   }
 
+  /** The replica's at the first effect. */
+  long tenure() {
+    return tenure;
+  }
+
+  Export export() {
+    export =
+        export == null
+            ? new Export(schema.database(), Objects.requireNonNull(engine).transaction())
+            : export;
+    return export;
+  }
+
+  /** None if its session has ended. */
+  Set<String> lockedTables() {
+    try {
+      return engine == null ? Set.of() : engine.tables();
+    } catch (SQLException e) {
+      return Set.of();
+    }
+  }
+
   boolean mayHoldLocks() {
     return !savepoints.isEmpty();
   }
 
-  /**
-   * Whether it has effects that this replica has run itself, so that the engine has all their
-   * locks.
-   */
+  /** Whether it has effects, and is not known to have lost their locks. */
   boolean hasTenure() {
     return count() > 0 && !lacksLocks;
   }
@@ -229,21 +249,21 @@ final class Workspace {
   /** Returns to the last savepoint. */
   void undoStatement() throws SQLException {
     int depth = savepoints.size() - 1;
+    export = null;
     Objects.requireNonNull(engine).rollBackTo(depth);
     chain.subList(savepoints.getLast().count + 1, chain.size()).clear();
     schema = savepoints.getLast().schema;
     definingSinceNanos = schema().isChanged() ? definingSinceNanos : null;
   }
 
-  /** Adds the effect of the statement that was just run, or whose rows were written. */
-  void add(byte[] effect, long heapBytes, WorkspaceSchema after, boolean wasRestored) {
+  /** Adds the effect of the statement that was just run. */
+  void add(byte[] effect, long heapBytes, WorkspaceSchema after) {
     schema = after;
     if (schema.isChanged() && definingSinceNanos == null) {
       definingSinceNanos = System.nanoTime();
     }
     tenure = count() == 0 ? host.tenure() : tenure;
     chain.add(new Link(Certificate.link(digest(), effect), heapBytes() + heapBytes));
-    lacksLocks |= wasRestored;
   }
 
   /** Frees its locks. Only a pinned snapshot stays. */
@@ -290,6 +310,7 @@ final class Workspace {
   private void forget() {
     chain.subList(1, chain.size()).clear();
     savepoints.clear();
+    export = null;
     schema = committed;
     definingSinceNanos = null;
     lacksLocks = false;

@@ -1,26 +1,19 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.services.command.RefusedException;
-import dev.lockstep.sql.message.Certificate;
-import dev.lockstep.sql.message.CommitteeMessage.End;
-import dev.lockstep.sql.message.CommitteeMessage.Header;
-import dev.lockstep.sql.message.CommitteeMessage.Prepare;
-import dev.lockstep.sql.message.CommitteeMessage.Reply;
-import dev.lockstep.sql.message.CommitteeMessage.Request;
-import dev.lockstep.sql.message.CommitteeMessage.Restore;
-import dev.lockstep.sql.message.CommitteeMessage.Rewind;
-import dev.lockstep.sql.message.CommitteeMessage.Run;
-import dev.lockstep.sql.message.CommitteeMessage.State;
-import dev.lockstep.sql.message.CommitteeMessage.Turn;
-import dev.lockstep.sql.message.Endorsement;
 import dev.lockstep.sql.message.Notes;
+import dev.lockstep.sql.message.SessionMessage.End;
+import dev.lockstep.sql.message.SessionMessage.Header;
+import dev.lockstep.sql.message.SessionMessage.Prepare;
+import dev.lockstep.sql.message.SessionMessage.Reply;
+import dev.lockstep.sql.message.SessionMessage.Request;
+import dev.lockstep.sql.message.SessionMessage.Rewind;
+import dev.lockstep.sql.message.SessionMessage.Run;
+import dev.lockstep.sql.message.SessionMessage.State;
+import dev.lockstep.sql.message.SessionMessage.Turn;
 import dev.lockstep.sql.message.StepResult;
-import dev.lockstep.sql.server.determinism.RefusedSql;
-import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import java.sql.SQLException;
 import java.util.Arrays;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 /** Carries out one request in a workspace that the calling thread has to itself. */
 @NullMarked
 final class WorkspaceRequest {
-  private static final int RESTORE_LOCK_MILLIS = 200;
 
   /**
    * Which of two racing statements gets which row is chance, so a confirming replica tries again by
@@ -81,7 +73,7 @@ final class WorkspaceRequest {
     try {
       return engine.ask(
           schema,
-          request.work() instanceof Run run ? run.call().lockMillis() : RESTORE_LOCK_MILLIS,
+          ((Run) request.work()).call().lockMillis(),
           workspace.schema().database().workspaces(),
           transaction -> {
             boolean hasBegun = task.begin(engine, WorkspaceTask.Waiting.PLAIN);
@@ -103,8 +95,7 @@ final class WorkspaceRequest {
   private @Nullable Reply answer(long version) throws SQLException {
     Header header = request.header();
     boolean mayCommit =
-        request.work() instanceof Restore
-            || (request.work() instanceof Rewind rewind && rewind.mayCommit())
+        (request.work() instanceof Rewind rewind && rewind.mayCommit())
             || (request.work() instanceof End end && end.mayCommit());
     if (mayCommit && workspace.count() > request.from().count()) {
       workspace.giveUpLocks();
@@ -119,13 +110,13 @@ final class WorkspaceRequest {
       return Reply.of(request, State.GONE);
     } else if (!workspace.moveTo(request.from())) {
       return Reply.of(request, State.LOST);
-    } else if (request.work() instanceof Restore restore) {
-      return Reply.of(request, restore(restore.certificate()));
-    } else if (request.work() instanceof Prepare && !workspace.prepare()) {
-      workspace.undoAll();
-      return Reply.of(request, State.LOST);
+    } else if (request.work() instanceof Prepare) {
+      return prepared(Reply.of(request, State.DONE), State.LOST);
     } else if (request.work() instanceof Run run) {
-      return endorsed(run(run, version), run.call().isLast());
+      Reply reply = run(run, version);
+      return reply != null && run.call().isLast() && reply.result() instanceof StepResult.Wrote
+          ? prepared(reply, State.AGAIN)
+          : reply;
     }
     return Reply.of(request, State.DONE);
   }
@@ -149,92 +140,14 @@ final class WorkspaceRequest {
     }
   }
 
-  private @Nullable Reply endorsed(@Nullable Reply reply, boolean prepares) {
-    if (reply == null || !(reply.result() instanceof StepResult.Wrote)) {
-      return reply;
-    } else if (prepares && workspace.hasTenure() && !workspace.prepare()) {
+  /** Only here does a replica sign, so the order sees no transaction that has lost its locks. */
+  private Reply prepared(Reply reply, State otherwise) {
+    if (!workspace.prepare()) {
       workspace.undoAll();
-      return Reply.of(request, State.AGAIN);
+      return Reply.of(request, otherwise);
     }
-
-    long tenure = workspace.hasTenure() ? host.tenure() : Endorsement.NO_TENURE;
-    return new Reply(
-        reply.state(),
-        reply.answer(),
-        reply.notes(),
-        verification.endorse(client, request.header().transaction(), workspace.digest(), tenure));
-  }
-
-  private State restore(Certificate certificate) throws SQLException {
-    List<StatementEffect> effects;
-    try {
-      if (certificate.transaction() != request.header().transaction()
-          || !Arrays.equals(certificate.previous(), workspace.digest())
-          || !verification.isCertified(
-              client, certificate, Long.MAX_VALUE, database.state().members)) {
-        return State.GONE;
-      }
-      effects = StatementEffect.of(certificate);
-    } catch (RefusedException e) {
-      return State.GONE;
-    }
-    if (effects.stream()
-        .anyMatch(
-            effect -> database.history().hasForeignSince(effect.version(), certificate.tenure()))) {
-      return State.GONE;
-    }
-    PostgresWorkspace engine =
-        workspace.begin("", !request.header().isPinned(), request.from().savepoints());
-    try {
-      for (int i = 0; i < effects.size(); i++) {
-        WorkspaceSchema schema = restore(effects.get(i), engine);
-        if (schema == null) {
-          workspace.undoStatement();
-          return State.GONE;
-        }
-        byte[] effect = certificate.effects().get(i);
-        workspace.add(effect, effects.get(i).heapBytes(effect.length), schema, true);
-      }
-      return State.DONE;
-    } catch (SQLException | RefusedSql | Database.Disturbed e) {
-      workspace.undoStatement();
-      return e instanceof SQLException failure
-              && database.engine().kindOf(failure) == Engine.FailureKind.LOCKED
-          ? State.BLOCKED
-          : State.GONE;
-    }
-  }
-
-  /** Returns the schema after it; null if it does not come to the same here. */
-  private @Nullable WorkspaceSchema restore(StatementEffect effect, PostgresWorkspace engine)
-      throws SQLException, RefusedSql {
-    WorkspaceSchema schema = workspace.schema();
-    LoggedStatement statement = effect.statement();
-    engine.follow(schema.database().workspaces());
-    engine.enter("", PostgresWorkspace.Context.waiting(RESTORE_LOCK_MILLIS));
-    if (statement == null) {
-      engine.transaction().control().apply(effect.changes());
-      return schema.with(effect.changes().sequences());
-    } else if (statement.kind() != LoggedStatement.Kind.DEFINITION) {
-      return task.stoppable(
-              engine,
-              WorkspaceTask.Waiting.PLAIN,
-              () -> statement.execute(schema.database(), engine, RESTORE_LOCK_MILLIS))
-          ? schema
-          : null;
-    } else if (!database.sequenceLock().tryLock()) {
-      return null;
-    }
-    try {
-      return task.stoppable(
-          engine,
-          WorkspaceTask.Waiting.PLAIN,
-          () -> {
-            engine.lockSchema(true);
-            return schema.after(statement, engine, RESTORE_LOCK_MILLIS, schema.positions());
-          });
-    } finally {
-      database.sequenceLock().unlock();
-    }
+    return reply.with(
+        verification.endorse(
+            client, request.header().transaction(), workspace.digest(), workspace.tenure()));
   }
 }

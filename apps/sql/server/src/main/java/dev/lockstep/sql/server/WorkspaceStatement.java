@@ -1,8 +1,9 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.sql.message.Call;
-import dev.lockstep.sql.message.CommitteeMessage.Reply;
+import dev.lockstep.sql.message.ExportRequest;
 import dev.lockstep.sql.message.Notes;
+import dev.lockstep.sql.message.SessionMessage.Reply;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
@@ -26,6 +27,7 @@ record WorkspaceStatement(StatementRun run) {
     try {
       run.database.checkSchema(schema);
       return switch (run.call.step()) {
+        case SqlStep.Checked checked when pageOf(checked) >= 0 -> exported(pageOf(checked));
         case SqlStep.Checked checked ->
             execute(AnalyzedStep.byText(run.database, schema, checked), checked);
         case SqlStep.Describe describe -> described(describe.sql());
@@ -52,6 +54,25 @@ record WorkspaceStatement(StatementRun run) {
       return run.reply(StepResult.NOTHING_DONE, Notes.asking(Call.DRAWN));
     }
     return new RowStatement(run).run(step, checked);
+  }
+
+  private static int pageOf(SqlStep.Checked checked) {
+    return checked.step() instanceof SqlStep.Execute execute
+        ? ExportRequest.pageOf(execute.statement().sql())
+        : -1;
+  }
+
+  private @Nullable Reply exported(int page) throws SQLException, RefusedSql {
+    if (!run.header.isPinned() || !run.header.isReadOnly()) {
+      throw Refusals.of("25000", "an export needs a read-only transaction with one snapshot");
+    } else if (run.database.history().hasDefinitionSince(run.header.snapshot())) {
+      throw Refusals.of("40001", "the schema has changed during the export; run it again");
+    }
+    PostgresWorkspace engine = run.begin();
+    return run.undoing(() ->
+        run.reply(
+            run.task.stoppable(engine, Waiting.PLAIN, () -> run.workspace.export().page(page)),
+            Notes.NONE));
   }
 
   private @Nullable Reply described(String sql) throws SQLException {

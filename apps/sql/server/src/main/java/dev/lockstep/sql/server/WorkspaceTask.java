@@ -1,9 +1,9 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.CommitteeMessage.Reply;
-import dev.lockstep.sql.message.CommitteeMessage.Request;
-import dev.lockstep.sql.message.CommitteeMessage.Run;
-import dev.lockstep.sql.message.CommitteeMessage.Turn;
+import dev.lockstep.sql.message.SessionMessage.Reply;
+import dev.lockstep.sql.message.SessionMessage.Request;
+import dev.lockstep.sql.message.SessionMessage.Run;
+import dev.lockstep.sql.message.SessionMessage.Turn;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import java.sql.SQLException;

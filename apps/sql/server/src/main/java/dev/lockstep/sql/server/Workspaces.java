@@ -1,16 +1,15 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.Certificate;
-import dev.lockstep.sql.message.CommitteeMessage;
-import dev.lockstep.sql.message.CommitteeMessage.End;
-import dev.lockstep.sql.message.CommitteeMessage.Header;
-import dev.lockstep.sql.message.CommitteeMessage.Reply;
-import dev.lockstep.sql.message.CommitteeMessage.Request;
-import dev.lockstep.sql.message.CommitteeMessage.Run;
-import dev.lockstep.sql.message.CommitteeMessage.State;
-import dev.lockstep.sql.message.CommitteeMessage.Turn;
 import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.Notes;
+import dev.lockstep.sql.message.SessionMessage;
+import dev.lockstep.sql.message.SessionMessage.End;
+import dev.lockstep.sql.message.SessionMessage.Header;
+import dev.lockstep.sql.message.SessionMessage.Reply;
+import dev.lockstep.sql.message.SessionMessage.Request;
+import dev.lockstep.sql.message.SessionMessage.Run;
+import dev.lockstep.sql.message.SessionMessage.State;
+import dev.lockstep.sql.message.SessionMessage.Turn;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.Standing;
 import dev.lockstep.sql.message.StepResult;
@@ -97,7 +96,7 @@ final class Workspaces implements AutoCloseable {
   private final Verification verification;
   private final SqlSettings settings;
   private final SpeculationBudget budget;
-  private final MemoryGuard memory;
+  private final MemoryGuard memory = new MemoryGuard();
   private final Consumer<DatabaseBroken> onBroken;
   private final ExecutorService threads;
   private final ScheduledExecutorService timer;
@@ -118,7 +117,6 @@ final class Workspaces implements AutoCloseable {
       Verification verification,
       SqlSettings settings,
       SpeculationBudget budget,
-      MemoryGuard memory,
       Consumer<DatabaseBroken> onBroken,
       Thread.UncaughtExceptionHandler onError) {
     this.self = self;
@@ -126,7 +124,7 @@ final class Workspaces implements AutoCloseable {
     this.verification = verification;
     this.settings = settings;
     this.budget = budget;
-    this.memory = memory;
+
     this.onBroken = onBroken;
     AtomicInteger number = new AtomicInteger();
     threads =
@@ -135,6 +133,10 @@ final class Workspaces implements AutoCloseable {
             FewThreads.daemons(
                 () -> "lockstep-" + self + "-sql-work-" + number.incrementAndGet(), onError));
     timer = FewThreads.timer(FewThreads.daemons(() -> "lockstep-" + self + "-sql-locks", onError));
+  }
+
+  Database database() {
+    return database;
   }
 
   WorkspaceHost host() {
@@ -388,13 +390,11 @@ final class Workspaces implements AutoCloseable {
         onFailure(slot, new DatabaseBroken("the database failed", e));
       } else if (database.engine().kindOf(e) == Engine.FailureKind.STATEMENT) {
         return lost(
-            slot,
-            task,
-            TransactionRun.failureOf(database, e)); // such as a setting that it does not take
+            slot, task, Failures.of(database, e)); // such as a setting that it does not take
       }
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       LOG.debug("replica {}: a step of {} failed", self, slot.key, e);
-      return lost(slot, task, TransactionRun.stumbled(e));
+      return lost(slot, task, Failures.internal(e));
     } finally {
       memory.end();
     }
@@ -502,11 +502,7 @@ final class Workspaces implements AutoCloseable {
       setTask(
           slot,
           new WorkspaceTask(
-              new Request(
-                  header,
-                  slot.attempt,
-                  new CommitteeMessage.Position(0, Certificate.start(), List.of()),
-                  new End(true)),
+              new Request(header, slot.attempt, SessionMessage.Position.START, new End(true)),
               0,
               false,
               reply -> {}));
@@ -542,6 +538,11 @@ final class Workspaces implements AutoCloseable {
     notifyAll();
   }
 
+  synchronized boolean isVerified() {
+    return isVerified;
+  }
+
+  /** While the state is unverified, nothing is answered. */
   synchronized void setVerified(boolean verified) {
     isVerified = verified;
     notifyAll();
@@ -668,5 +669,6 @@ final class Workspaces implements AutoCloseable {
     endAll();
     threads.shutdown();
     timer.shutdown();
+    memory.close();
   }
 }

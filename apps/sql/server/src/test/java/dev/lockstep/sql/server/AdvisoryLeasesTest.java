@@ -18,8 +18,7 @@ class AdvisoryLeasesTest {
   private ReplicatedState state = new ReplicatedState(Members.numbered(4, 1));
 
   private String ask(UUID client, Action action, long key, long now) {
-    SqlReply reply =
-        state.locks.execute(client, new SqlCommand.Lock(action, key, 5), now, released -> {});
+    SqlReply reply = state.locks.execute(client, new SqlCommand.Lock(action, key, 5), now);
     return reply instanceof SqlReply.Failed failed ? failed.failure().sqlState() : DONE;
   }
 

@@ -54,7 +54,7 @@ class BasesTest {
     try (LoneReplica replica = LoneReplica.start(null)) {
       replica.run("CREATE TABLE t (id INT PRIMARY KEY)");
       replica.committee.lead("ALTER TABLE t ADD n INT", 1 << 20);
-      Workspaces workspaces = replica.service.speculation().workspaces();
+      Workspaces workspaces = replica.service.workspaces();
       long now = System.nanoTime();
       workspaces.makeWayForCheckpoint(now + TimeUnit.HOURS.toNanos(1)); // there is none yet
 

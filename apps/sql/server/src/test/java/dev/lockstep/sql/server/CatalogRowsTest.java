@@ -31,7 +31,12 @@ class CatalogRowsTest {
       ALTER TABLE b ALTER id RESTART WITH 7, ALTER a TYPE bigint
       * ALTER TABLE b ADD n int DEFAULT nextval('a_id_seq')
       CREATE UNIQUE INDEX one ON b (n)
-      DROP INDEX one
+      CREATE INDEX two ON b (n)
+      COMMENT ON INDEX two IS 'second'
+      ALTER TABLE b CLUSTER ON one
+      ALTER TABLE b CLUSTER ON two
+      DROP INDEX one, two
+      * CREATE TABLE _b (n int)
       * ALTER TABLE a RENAME id TO key
       CREATE TABLE p (k int, UNIQUE (k) DEFERRABLE) PARTITION BY LIST (k)
       CREATE TABLE p1 (k int UNIQUE DEFERRABLE)
@@ -49,7 +54,7 @@ class CatalogRowsTest {
   @Test
   void afterEachDefinition() throws Exception {
     try (LoneReplica replica = LoneReplica.start(null)) {
-      Database database = replica.service.speculation().database();
+      Database database = replica.service.workspaces().database();
       for (String line : DEFINITIONS.lines().toList()) {
         boolean readsAll = line.startsWith("*");
         assertThat(replica.define(line.replace("* ", "")))
@@ -62,6 +67,7 @@ class CatalogRowsTest {
         assertThat(replica.engine.control().sequences(Map.of()))
             .as(line)
             .isEqualTo(database.sequences().states());
+        replica.engine.control().objects();
         assertThat(followed)
             .as(line)
             .containsExactlyInAnyOrderElementsOf(KnownCatalog.of(replica.engine));

@@ -10,8 +10,6 @@ import dev.lockstep.protocol.view.Access;
 import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlCommand;
-import dev.lockstep.sql.message.SqlCommand.BeginRead;
-import dev.lockstep.sql.message.SqlCommand.CheckLock;
 import dev.lockstep.sql.message.SqlCommand.Lock;
 import dev.lockstep.sql.message.SqlCommand.MoveSequences;
 import dev.lockstep.sql.message.SqlCommand.Part;
@@ -35,19 +33,14 @@ class CommandNeedsTest {
   private static final List<List<SqlCommand>> TABLE =
       List.of(
           List.of(new SqlCommand.Properties()),
-          List.of(
-              new BeginRead(1, ""),
-              new Pin(1, 0),
-              new CheckLock(1, 1),
-              new Verify(),
-              new SqlCommand.ListSequences(0)),
+          List.of(new Pin(1, 0), new Verify(), new SqlCommand.ListSequences(0)),
           List.of(
               new SqlCommand.ListSequences(1),
-              new Reserve("s", 1),
+              new Reserve("s", 1, 1),
               new Repair(1, "", SIGNED),
               LOCK,
               new SharedLock(LOCK),
-              new Publish(new Certificate(1, HASH, List.of(), Map.of()), List.of(), false),
+              new Publish(new Certificate(1, List.of(), Map.of()), List.of(), false),
               new Part(1, 0, 1, new byte[1], false),
               new Replace(0),
               new MoveSequences(List.of())),
@@ -56,7 +49,7 @@ class CommandNeedsTest {
               new SqlCommand.Migrate(
                   new SqlCommand.RecordLocale(HASH, SIGNED),
                   Map.of("view v", List.of("CREATE VIEW v AS SELECT 1"))),
-              new Publish(new Certificate(1, HASH, List.of(), Map.of()), List.of(), true),
+              new Publish(new Certificate(1, List.of(), Map.of()), List.of(), true),
               new Part(1, 0, 1, new byte[1], true)));
 
   @Test

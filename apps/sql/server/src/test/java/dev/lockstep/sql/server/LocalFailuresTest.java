@@ -3,8 +3,6 @@ package dev.lockstep.sql.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.lockstep.sql.message.SessionMessage;
-import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.Engine.FailureKind;
@@ -12,7 +10,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,18 +73,12 @@ class LocalFailuresTest {
 
   @Test
   void anUnexpectedErrorOnTheThreadOfAStepStopsTheReplica() throws Exception {
-    UUID client = new UUID(3, 4);
-    replica.order(client, new SqlCommand.BeginRead(1, ""));
-    replica
-        .service
-        .speculation()
-        .operation(
-            client,
-            new SessionMessage.Operation(1, 0, 0, Scratch.step("SELECT 1")),
-            1,
-            answer -> {
-              throw new IllegalStateException("a bug");
-            });
+    replica.committee.send(
+        LoneCommittee.query("SELECT 1"),
+        1,
+        _ -> {
+          throw new IllegalStateException("a bug");
+        });
     for (int i = 0; i < 500 && replica.stops.isEmpty(); i++) {
       Thread.sleep(10);
     }
@@ -122,6 +113,6 @@ class LocalFailuresTest {
   }
 
   private Database database() {
-    return replica.service.speculation().database();
+    return replica.service.workspaces().database();
   }
 }

@@ -3,15 +3,6 @@ package dev.lockstep.sql.server;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.Call;
 import dev.lockstep.sql.message.Certificate;
-import dev.lockstep.sql.message.CommitteeMessage.End;
-import dev.lockstep.sql.message.CommitteeMessage.Header;
-import dev.lockstep.sql.message.CommitteeMessage.Position;
-import dev.lockstep.sql.message.CommitteeMessage.Reply;
-import dev.lockstep.sql.message.CommitteeMessage.Request;
-import dev.lockstep.sql.message.CommitteeMessage.Run;
-import dev.lockstep.sql.message.CommitteeMessage.State;
-import dev.lockstep.sql.message.CommitteeMessage.Turn;
-import dev.lockstep.sql.message.CommitteeMessage.Work;
 import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.DrawnId;
 import dev.lockstep.sql.message.DrawnRange;
@@ -19,6 +10,15 @@ import dev.lockstep.sql.message.Endorsement;
 import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.Notes;
 import dev.lockstep.sql.message.SessionMessage.Answer;
+import dev.lockstep.sql.message.SessionMessage.End;
+import dev.lockstep.sql.message.SessionMessage.Header;
+import dev.lockstep.sql.message.SessionMessage.Position;
+import dev.lockstep.sql.message.SessionMessage.Reply;
+import dev.lockstep.sql.message.SessionMessage.Request;
+import dev.lockstep.sql.message.SessionMessage.Run;
+import dev.lockstep.sql.message.SessionMessage.State;
+import dev.lockstep.sql.message.SessionMessage.Turn;
+import dev.lockstep.sql.message.SessionMessage.Work;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStatement;
@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Runs statements with auto-commit on one replica, as if a second one had endorsed each. */
 final class LoneCommittee {
@@ -78,7 +79,7 @@ final class LoneCommittee {
     List<DrawnRange> ranges = new ArrayList<>();
     while (true) {
       SqlStep step =
-          new SqlStep.Checked(new SqlStep.Execute(SqlStatement.of(sql), ids), 0, bytes, ranges);
+          new SqlStep.Checked(new SqlStep.Execute(SqlStatement.of(sql), ids), bytes, ranges);
       Reply reply =
           request(
               new Run(
@@ -91,7 +92,7 @@ final class LoneCommittee {
               ? needs.sources().stream().map(source -> Map.entry(source, 1)).toList()
               : List.copyOf(((StepResult.NeedsRanges) reply.result()).counts().entrySet());
       for (Map.Entry<String, Integer> each : needed) {
-        SqlReply answer = order.of(new SqlCommand.Reserve(each.getKey(), each.getValue()));
+        SqlReply answer = order.of(new SqlCommand.Reserve(each.getKey(), each.getValue(), 1));
         if (!(answer instanceof SqlReply.Reserved reserved)) {
           return new Reply(
               reply.state(),
@@ -104,12 +105,18 @@ final class LoneCommittee {
               Notes.NONE,
               Endorsement.NONE);
         } else if (reply.result() instanceof StepResult.NeedsIds) {
-          ids.add(new DrawnId(each.getKey(), reserved.first()));
+          ids.add(new DrawnId(each.getKey(), reserved.first(), DrawnId.FRESH));
         } else {
           ranges.add(new DrawnRange(each.getKey(), reserved.first(), each.getValue()));
         }
       }
     }
+  }
+
+  static Run query(String sql) {
+    SqlStep step =
+        new SqlStep.Checked(new SqlStep.Execute(SqlStatement.of(sql), List.of()), 0, List.of());
+    return new Run(Turn.LEAD, 0, new byte[0], new Call("", step, 0, true, 0, Map.of(), Drawn.NONE));
   }
 
   /** Frees the locks of the last transaction. */
@@ -119,6 +126,24 @@ final class LoneCommittee {
 
   private Reply request(Work work) {
     CompletableFuture<Reply> reply = new CompletableFuture<>();
+    submit(
+        work,
+        100,
+        answer -> {
+          if (answer.state() != State.WAITING) {
+            reply.complete(answer);
+          }
+        });
+    return reply.join();
+  }
+
+  /** Begins a transaction with a request that counts for so many bytes, and does not wait. */
+  void send(Work work, int bytes, Consumer<Reply> replies) {
+    transaction++;
+    submit(work, bytes, replies);
+  }
+
+  private void submit(Work work, int bytes, Consumer<Reply> replies) {
     WorkspaceOwner owner = new WorkspaceOwner();
     owner.heard();
     Header header =
@@ -131,24 +156,8 @@ final class LoneCommittee {
             TIME_MICROS,
             transaction,
             0);
-    Request request =
-        new Request(header, ++attempt, new Position(0, Certificate.start(), List.of()), work);
-    service
-        .speculation()
-        .workspaces()
-        .request(
-            CLIENT,
-            owner,
-            new WorkspaceTask(
-                request,
-                100,
-                true,
-                answer -> {
-                  if (answer.state() != State.WAITING) {
-                    reply.complete(answer);
-                  }
-                }));
-    return reply.join();
+    Request request = new Request(header, ++attempt, Position.START, work);
+    service.workspaces().request(CLIENT, owner, new WorkspaceTask(request, bytes, true, replies));
   }
 
   static SqlCommand.Publish commitOf(Reply reply) {
@@ -160,8 +169,7 @@ final class LoneCommittee {
 
   static SqlCommand.Publish commitOf(long transaction, List<byte[]> effects, boolean defines) {
     return new SqlCommand.Publish(
-        new Certificate(
-            transaction, Certificate.start(), effects, Map.of(0, ENDORSEMENT, 1, ENDORSEMENT)),
+        new Certificate(transaction, effects, Map.of(0, ENDORSEMENT, 1, ENDORSEMENT)),
         List.of(),
         defines);
   }
@@ -172,8 +180,7 @@ final class LoneCommittee {
     for (String sql : statements) {
       effects.add(
           new StatementEffect(
-                  service.speculation().database().state().version,
-                  false,
+                  service.workspaces().database().state().version,
                   true,
                   false,
                   Set.of(),

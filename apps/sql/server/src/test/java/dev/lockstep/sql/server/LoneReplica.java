@@ -115,7 +115,7 @@ final class LoneReplica implements AutoCloseable {
 
   /** The texts of the definitions that a start repeats. */
   List<String> definitions() {
-    return service.speculation().database().state().definitions().stream()
+    return service.workspaces().database().state().definitions().stream()
         .map(Definition::sql)
         .toList();
   }

@@ -6,8 +6,8 @@ import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.determinism.Analysis;
+import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.RowChanges;
-import dev.lockstep.sql.server.engine.RowLock;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -21,47 +21,35 @@ import org.junit.jupiter.api.Timeout;
 class OrderedChecksTest {
 
   @Test
-  void aCheckpointKeepsTheLocksThatOpenTransactionsConflictWith() throws Exception {
+  void aCheckpointKeepsTheWritesThatOpenTransactionsConflictWith() throws Exception {
     try (LoneReplica one = LoneReplica.start(null);
         LoneReplica two = LoneReplica.start(null)) {
-      one.run("create table t (id int primary key)", "insert into t values (1), (2)");
-      long snapshot = one.service.speculation().database().state().version;
-      assertThat(one.order(lock(1, snapshot))).isInstanceOf(SqlReply.Committed.class);
+      one.run("create table t (id int)", "create table u (id int)");
+      long snapshot = one.service.workspaces().database().state().version;
+      one.run("insert into t values (1)");
+
       two.restore(one.checkpoint());
 
-      assertThat(two.order(lock(1, snapshot)))
-          .isEqualTo(one.order(lock(1, snapshot)))
+      assertThat(two.order(lock("t", snapshot)))
+          .isEqualTo(one.order(lock("t", snapshot)))
           .isEqualTo(Publication.PASSED);
-      assertThat(two.order(lock(2, snapshot))).isInstanceOf(SqlReply.Committed.class);
+      assertThat(two.order(lock("u", snapshot))).isInstanceOf(SqlReply.Committed.class);
     }
   }
 
-  /** The commit of a transaction at JDBC's default level that has locked one row. */
-  private static SqlCommand lock(int id, long snapshot) {
-    RowChanges changes = new RowChanges();
-    changes
-        .locks()
-        .add(new RowLock("\"public\".\"t\"", RowLock.keyOf("(" + id + ")"), RowLock.Mode.UPDATE));
+  /** The commit of a transaction with one snapshot that has locked a table. */
+  private static SqlCommand lock(String table, long snapshot) {
     StatementEffect effect =
         new StatementEffect(
-            snapshot, true, true, false, Set.of(), Set.of(), changes, List.of(), null);
-    return LoneCommittee.commitOf(id, List.of(effect.encode()), false);
-  }
-
-  @Test
-  void aLeaseThatHasEndedCountsAsARelease() throws Exception {
-    try (LoneReplica replica = LoneReplica.start(null)) {
-      replica.run("create table t (id int)");
-      replica.order(new SqlCommand.Lock(SqlCommand.Lock.Action.TAKE, 7, 1));
-      long snapshot = replica.service.speculation().database().state().version;
-      replica.run("select pg_notify('c', '')::text");
-      replica.clockMicros += SqlCommand.Lock.LEASE_MICROS;
-      replica.order(new SqlCommand.Lock(SqlCommand.Lock.Action.TAKE, 7, 2));
-      assertThat(replica.order(new SqlCommand.CheckLock(7, snapshot)))
-          .isInstanceOf(SqlReply.Failed.class);
-      assertThat(replica.order(new SqlCommand.CheckLock(8, snapshot)))
-          .isEqualTo(new SqlReply.Done());
-    }
+            snapshot,
+            true,
+            false,
+            Set.of(),
+            Set.of(DatabaseSchema.name("public", table)),
+            new RowChanges(),
+            List.of(),
+            null);
+    return LoneCommittee.commitOf(1, List.of(effect.encode()), false);
   }
 
   @Test
@@ -104,7 +92,7 @@ class OrderedChecksTest {
         assertThat(
                 replica
                     .service
-                    .speculation()
+                    .workspaces()
                     .database()
                     .analyzer()
                     .analyze("", statement)

@@ -3,10 +3,7 @@ package dev.lockstep.sql.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.lockstep.sql.message.SessionMessage;
-import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.engine.Engine.FailureKind;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import dev.lockstep.sql.server.engine.RestartedServer;
@@ -15,8 +12,6 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -75,17 +70,9 @@ class PostgresFailuresTest {
     replica.run(
         "create function give_up() returns int language plpgsql as"
             + " $$ begin raise query_canceled; end $$");
-    UUID client = new UUID(5, 6);
-    SqlStep step = Scratch.step("select give_up()");
-    CompletableFuture<SessionMessage.Answer> answer = new CompletableFuture<>();
 
-    replica.order(client, new SqlCommand.BeginRead(1, ""));
-    replica
-        .service
-        .speculation()
-        .operation(client, new SessionMessage.Operation(1, 0, 0, step), 100, answer::complete);
-
-    assertThat(answer.get().result().failureOrNull().sqlState()).isEqualTo("57014");
+    assertThat(((SqlReply.Failed) replica.run("select give_up()")).failure().sqlState())
+        .isEqualTo("57014");
   }
 
   /** The other replicas may have larger tables, or fewer other sessions. */

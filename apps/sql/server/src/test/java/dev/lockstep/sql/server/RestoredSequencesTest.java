@@ -41,7 +41,7 @@ class RestoredSequencesTest {
   private static Sequences restoredAt(long value) {
     Sequences sequences = new Sequences();
     sequences.adopt(Map.of("s", at(value, 100)), 1);
-    sequences.enter(1000);
+    sequences.enter(1000, 1);
     return sequences;
   }
 

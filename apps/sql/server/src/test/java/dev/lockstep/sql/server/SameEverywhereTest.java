@@ -106,7 +106,7 @@ class SameEverywhereTest {
   private String rows(Engine engine) throws Exception {
     EngineTransaction reader = engine.begin("", Engine.Patience.SHORT);
     try {
-      return Dump.report(reader, replica.service.speculation().database().tables());
+      return Dump.report(reader, replica.service.workspaces().database().tables());
     } finally {
       reader.rollback();
     }

@@ -2,15 +2,12 @@ package dev.lockstep.sql.server;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.lockstep.sql.message.SqlStatement;
-import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Map;
 
 /** Empty databases for tests, which are skipped without PostgreSQL. */
@@ -29,10 +26,5 @@ public final class Scratch {
   /** Changes the schema without any check. */
   public static void define(Engine engine, String schema, String sql) throws SQLException {
     engine.control().redefine(new EngineControl.Change(schema, sql, null, Map.of(), 0, 0, false));
-  }
-
-  static SqlStep step(String sql) {
-    return new SqlStep.Checked(
-        new SqlStep.Execute(SqlStatement.of(sql), List.of()), 0, 1 << 20, List.of());
   }
 }

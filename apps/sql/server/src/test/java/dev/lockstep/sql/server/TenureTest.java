@@ -59,7 +59,7 @@ class TenureTest {
   }
 
   private Database database() {
-    return replica.service.speculation().database();
+    return replica.service.workspaces().database();
   }
 
   /** The commit of a statement that ends now. */
@@ -67,7 +67,6 @@ class TenureTest {
     StatementEffect effect =
         new StatementEffect(
             database().state().version,
-            false,
             true,
             false,
             Set.of(),
@@ -77,11 +76,7 @@ class TenureTest {
             null);
     Endorsement endorsement = new Endorsement(tenure, SIGNATURE);
     return new SqlCommand.Publish(
-        new Certificate(
-            1,
-            Certificate.start(),
-            List.of(effect.encode()),
-            Map.of(0, endorsement, 1, endorsement)),
+        new Certificate(1, List.of(effect.encode()), Map.of(0, endorsement, 1, endorsement)),
         List.of(),
         false);
   }
@@ -113,7 +108,7 @@ class TenureTest {
   private Workspace withEffect(WorkspaceHost host) throws SQLException {
     Workspace workspace = new Workspace(database(), host);
     workspace.begin("", true, List.of()).enter("", PostgresWorkspace.Context.waiting(0));
-    workspace.add(new byte[0], 0, workspace.schema(), false);
+    workspace.add(new byte[0], 0, workspace.schema());
     return workspace;
   }
 

@@ -112,10 +112,8 @@ class TrialTest {
     Certificate whole = commitOf("DROP TABLE t").certificate();
     Certificate half =
         new Certificate(
-            whole.transaction(),
-            whole.previous(),
-            whole.effects(),
-            Map.of(0, whole.endorsements().get(0)));
+            whole.transaction(), whole.effects(), Map.of(0, whole.endorsements().get(0)));
+
     byte[] bytes = new SqlCommand.Publish(whole, List.of(), true).encode();
 
     for (SqlCommand command :
@@ -136,7 +134,7 @@ class TrialTest {
     assertThat(replica.define("CREATE SEQUENCE s", "DROP TABLE t", "DROP TABLE missing"))
         .isInstanceOf(SqlReply.Failed.class);
     assertThat(replica.definitions()).isEqualTo(before);
-    assertThat(replica.service.speculation().database().sequences().states()).isEmpty();
+    assertThat(replica.service.workspaces().database().sequences().states()).isEmpty();
     assertThat(replica.run("INSERT INTO t VALUES (1)")).isInstanceOf(SqlReply.Result.class);
   }
 

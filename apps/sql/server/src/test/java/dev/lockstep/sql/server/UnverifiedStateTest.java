@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Snapshot;
-import dev.lockstep.sql.message.CommitteeMessage;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
-import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.engine.Engine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -17,7 +15,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +28,6 @@ class UnverifiedStateTest {
   private static final UUID CLIENT = new UUID(1, 2);
   private static final long TRANSACTION = 5;
 
-  private final BlockingQueue<SessionMessage.Answer> answers = new LinkedBlockingQueue<>();
   private final BlockingQueue<SessionMessage.Digest> digests = new LinkedBlockingQueue<>();
   private final Verification verification =
       new Verification(0, 1, new byte[0], bytes -> bytes, (id, bytes, signature) -> true);
@@ -56,10 +52,6 @@ class UnverifiedStateTest {
     engine.close();
   }
 
-  private static SqlStep step(String sql) {
-    return Scratch.step(sql);
-  }
-
   private void order(SqlCommand command) {
     service.executeOrdered(
         command.encode(),
@@ -82,22 +74,16 @@ class UnverifiedStateTest {
     service.restore(new ByteArrayInputStream(state));
   }
 
-  private void sendQuery() {
-    SessionMessage.Operation query =
-        new SessionMessage.Operation(TRANSACTION, 0, 0, step("SELECT id FROM t"));
-    service.speculation().operation(CLIENT, query, 100, answers::add);
-  }
-
   @Test
   void aCommitteeGetsNoResultBeforeVerification() throws Exception {
     install(genuine);
-    assertThat(query().state()).isEqualTo(CommitteeMessage.State.AGAIN);
+    assertThat(query().state()).isEqualTo(SessionMessage.State.AGAIN);
 
     service.onVerified();
-    assertThat(query().state()).isEqualTo(CommitteeMessage.State.DONE);
+    assertThat(query().state()).isEqualTo(SessionMessage.State.DONE);
   }
 
-  private CommitteeMessage.Reply query() throws Exception {
+  private SessionMessage.Reply query() throws Exception {
     return new LoneCommittee(service, command -> null).lead("SELECT id FROM t", 0);
   }
 
@@ -105,24 +91,12 @@ class UnverifiedStateTest {
   @Test
   void aReadSnapshotOfAnUnverifiedStateIsNeverUsed() throws Exception {
     install(genuine);
-    order(new SqlCommand.BeginRead(TRANSACTION, ""));
-    sendQuery();
+    order(new SqlCommand.Pin(TRANSACTION, SqlCommand.Pin.SNAPSHOT));
     service.onVerified();
-    assertThat(answers.poll(1, TimeUnit.SECONDS)).isNull();
-  }
 
-  @Test
-  void aRollbackInAForgedStateIsNeitherReportedNorRemembered() throws Exception {
-    order(new SqlCommand.BeginRead(TRANSACTION, ""));
-    order(LoneCommittee.definitions(service, "DROP TABLE invented"));
-    sendQuery();
-    assertThat(answers).isEmpty();
-
-    install(genuine);
-    service.onVerified();
-    order(new SqlCommand.BeginRead(TRANSACTION, ""));
-    sendQuery();
-    assertThat(answers.take().result().failureOrNull()).isNull();
+    assertThat(service.workspaces().seize(new TransactionKey(CLIENT, TRANSACTION))).isNull();
+    order(new SqlCommand.Pin(TRANSACTION + 1, SqlCommand.Pin.SNAPSHOT));
+    assertThat(service.workspaces().seize(new TransactionKey(CLIENT, TRANSACTION + 1))).isNotNull();
   }
 
   @Test

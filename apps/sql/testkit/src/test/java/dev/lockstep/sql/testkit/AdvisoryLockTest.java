@@ -4,7 +4,6 @@ import static dev.lockstep.sql.testkit.SessionTest.assertState;
 import static dev.lockstep.sql.testkit.SessionTest.run;
 import static dev.lockstep.sql.testkit.SessionTest.value;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.message.SqlCommand;
@@ -66,11 +65,11 @@ class AdvisoryLockTest {
   }
 
   @Test
-  void inAReadOnlyTransactionAnotherFormIsRefused() throws SQLException {
+  void aReadOnlyTransactionTakesAnyForm() throws SQLException {
     one.setReadOnly(true);
     one.setAutoCommit(false);
-    assertThatThrownBy(() -> run(one, "SELECT pg_advisory_xact_lock(1, 2)"))
-        .hasMessageContaining("need a transaction that is not read-only");
+    run(one, "SELECT pg_advisory_xact_lock(1, 2)");
+    assertThat(value(two, "SELECT pg_try_advisory_xact_lock(1, 2)")).isEqualTo(false);
   }
 
   @Test

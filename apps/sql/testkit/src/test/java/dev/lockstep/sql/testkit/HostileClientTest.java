@@ -79,18 +79,4 @@ class HostileClientTest {
     }
     assertAllLive();
   }
-
-  /** All steps are sent again at once to the next master. */
-  @Tag("slow")
-  @Test
-  void aTransactionOfManyStepsOutlivesItsMaster() throws SQLException {
-    session.setAutoCommit(false);
-    for (int i = 0; i < 3_000; i++) {
-      run(session, "INSERT INTO t VALUES (?, 0)", 10 + i);
-    }
-    cluster.kill(0);
-    run(session, "INSERT INTO t VALUES (3, 30)");
-    session.commit();
-    assertThat(value(session, "SELECT COUNT(*) FROM t")).isEqualTo(3_003L);
-  }
 }

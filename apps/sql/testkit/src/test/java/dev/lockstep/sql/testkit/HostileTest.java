@@ -1,5 +1,6 @@
 package dev.lockstep.sql.testkit;
 
+import static dev.lockstep.sql.testkit.SessionTest.assertState;
 import static dev.lockstep.sql.testkit.SessionTest.run;
 import static dev.lockstep.sql.testkit.SessionTest.value;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -132,13 +133,52 @@ class HostileTest {
     assertThat((Integer) value(session, "SELECT id FROM n")).isLessThan(900);
   }
 
+  private void assertLostAndRepeated() throws SQLException {
+    assertState("40001", () -> run(session, "UPDATE t SET v = v + 1 WHERE id = 2"));
+    session.rollback();
+    transfer();
+    assertTransferred();
+  }
+
   @Tag("slow")
   @Test
-  void whenTheMasterFallsSilentTheTransactionGoesOn() throws SQLException {
+  void aMasterThatFallsSilentEndsItsTransactions() throws SQLException {
     start(LocalSqlCluster.builder(), SHORT_PATIENCE_MILLIS);
-    assertThat(value(session, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
-    run(session, "UPDATE t SET v = 9 WHERE id = 1");
+    run(session, "UPDATE t SET v = 5 WHERE id = 1");
     cluster.lie(0, Lies.silence());
+    assertLostAndRepeated();
+  }
+
+  /** The other replicas must repeat the transaction before they can say who is right. */
+  @Test
+  void aMasterThatBeginsToLieWithinATransactionIsOutvoted() throws SQLException {
+    start(LocalSqlCluster.builder());
+    run(session, "CREATE TABLE own (id INT)");
+    run(session, "INSERT INTO own VALUES (1)");
+    cluster.lie(0, Lies.wrongCounts());
+    assertState("40001", () -> run(session, "DELETE FROM own"));
+    session.rollback();
+
+    AtomicInteger asked = new AtomicInteger();
+    cluster.lie(
+        0,
+        answer -> {
+          asked.addAndGet(answer.result() instanceof StepResult.Wrote ? 1 : 0);
+          return answer;
+        });
+    transfer();
+    assertThat(asked).hasValue(0);
+  }
+
+  @Test
+  void aStatementThatDiffersEverywhereEndsNoTransaction() throws SQLException {
+    start(LocalSqlCluster.builder());
+    run(session, "UPDATE t SET v = 9 WHERE id = 1");
+    session.setSavepoint("s");
+    assertState(
+        "0A000",
+        () -> run(session, "SELECT setting FROM pg_settings, t WHERE name = 'port' AND v = 9"));
+    session.rollbackTo("s");
     run(session, "UPDATE t SET v = v + 1 WHERE id = 2");
     session.commit();
     assertTransferred();
@@ -146,13 +186,11 @@ class HostileTest {
 
   @Tag("slow")
   @Test
-  void whenTheMasterIsKilledTheTransactionGoesOn() throws SQLException {
+  void aMasterThatIsKilledEndsItsTransactions() throws SQLException {
     start(LocalSqlCluster.builder());
     run(session, "UPDATE t SET v = 9 WHERE id = 1");
     cluster.kill(0);
-    run(session, "UPDATE t SET v = v + 1 WHERE id = 2");
-    session.commit();
-    assertTransferred();
+    assertLostAndRepeated();
     cluster.restart(0);
     awaitEqual();
   }
@@ -178,26 +216,26 @@ class HostileTest {
 
   @Tag("slow")
   @Test
-  void readsAreNotFooledByAFollower() throws SQLException {
+  void readsAreNotFooledByAMember() throws SQLException {
     start(LocalSqlCluster.builder());
     session.setReadOnly(true);
-    cluster.lie(2, Lies.wrongRows());
+    cluster.lie(1, Lies.wrongRows());
     for (int i = 0; i < 20; i++) {
       assertThat(value(session, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
     }
     session.rollback();
-    cluster.lie(2, Lies.missingRows());
+    cluster.lie(1, Lies.missingRows());
     for (int i = 0; i < 20; i++) {
       assertThat(value(session, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
     }
     session.rollback();
-    cluster.lie(2, Lies.silence());
+    cluster.lie(1, Lies.silence());
     assertThat(value(session, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
   }
 
   @Tag("slow")
   @Test
-  void aFollowerThatLiesAboutReadsIsNamed() throws Exception {
+  void aMemberThatLiesAboutReadsIsNamed() throws Exception {
     start(LocalSqlCluster.builder());
     BlockingQueue<String> warnings = new LinkedBlockingQueue<>();
     AppenderBase<ILoggingEvent> appender =
@@ -212,16 +250,13 @@ class HostileTest {
     log.addAppender(appender);
     try {
       session.setReadOnly(true);
-      // Who answers after f+1 equal answers is not listened to.
-      for (int id = 0; id < 4; id++) {
-        cluster.lie(id, id == 2 ? Lies.wrongRows() : Lies.late(200));
-      }
+      cluster.lie(1, Lies.wrongRows());
       while (warnings.isEmpty()) {
         assertThat(value(session, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
         session.rollback();
       }
       assertThat(warnings.take())
-          .contains("another result at replica [2] than", "they are equal", "a replica lies");
+          .contains("another result at replica 1 than", "they are equal", "a replica lies");
     } finally {
       log.detachAppender(appender);
     }
@@ -268,12 +303,11 @@ class HostileTest {
   @Test
   void aContradictionAloneHasTheDatabasesCompared() throws Exception {
     start(LocalSqlCluster.builder());
-    cluster.alter(2, "UPDATE t SET v = 999 WHERE id = 1");
+    cluster.alter(1, "UPDATE t SET v = 999 WHERE id = 1");
     session.setReadOnly(true);
-    // Who answers after f+1 equal answers is not listened to.
-    List.of(0, 1, 3).forEach(id -> cluster.lie(id, Lies.late(200)));
+
     long since = System.nanoTime();
-    while (cluster.starts(2) < 2) {
+    while (cluster.starts(1) < 2) {
       assertThat(System.nanoTime() - since).isLessThan(TimeUnit.SECONDS.toNanos(60));
       assertThat(value(session, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
       session.rollback();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the SQL pages advise in place of a refused statement works. {@link LockContract} has the
+ * What the SQL pages advise in place of a refused statement works. {@link PostgresLockTest} has the
  * advice on locks.
  */
 abstract class RemediesContract extends SharedDatabase {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
+import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/** What sessions do on replicas that are all correct. */
+/** What sessions with one snapshot do on replicas that are all correct. */
 @Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
@@ -51,6 +52,8 @@ class SessionTest {
   void open() throws SQLException {
     one = client.openSession();
     two = client.openSession();
+    one.setIsolation(Isolation.REPEATABLE_READ);
+    two.setIsolation(Isolation.REPEATABLE_READ);
     run(one, "CREATE TABLE t (id INT PRIMARY KEY, v INT)");
     run(one, "INSERT INTO t VALUES (1, 10), (2, 20)");
   }
@@ -135,17 +138,13 @@ class SessionTest {
   }
 
   @Test
-  void aConflictThatATransactionCannotNoticeIsNoneForIt() throws SQLException {
-    one.setAutoCommit(false);
-    two.setAutoCommit(false);
-    assertThat(value(one, "SELECT v FROM t WHERE id = 2")).isEqualTo(20);
-    run(two, "UPDATE t SET v = v + 1 WHERE id = 1");
-    two.commit();
-    assertThat(run(one, "UPDATE t SET v = v + 2 WHERE id = 1").updateCount()).isEqualTo(1);
-    two.setAutoCommit(true);
-    one.commit();
-    run(two, "UPDATE t SET v = v + 8 WHERE id = 1");
-    assertThat(value(two, "SELECT v FROM t WHERE id = 1")).isEqualTo(21);
+  void byDefaultEachStatementSeesTheCommitsBeforeIt() throws SQLException {
+    try (SqlSession plain = client.openSession()) {
+      plain.setAutoCommit(false);
+      assertThat(value(plain, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
+      run(two, "UPDATE t SET v = v + 1 WHERE id = 1");
+      assertThat(value(plain, "UPDATE t SET v = v + 2 WHERE id = 1 RETURNING v")).isEqualTo(13);
+    }
   }
 
   @Test

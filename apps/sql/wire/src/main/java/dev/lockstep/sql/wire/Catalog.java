@@ -1,6 +1,7 @@
 package dev.lockstep.sql.wire;
 
 import dev.lockstep.sql.client.SqlSession;
+import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlRows;
@@ -19,8 +20,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks about the schema, for one connection. It has a session of its own, so each answer is that of
- * f+1 replicas. A transaction that changes the schema is asked itself, with the same guarantee.
+ * Asks about the schema, for one connection. It has a session of its own, which sees the committed
+ * schema. A transaction that has changed the schema is asked itself. So is any open one about
+ * statements, which could otherwise wait behind a definition that waits for that transaction.
  */
 @NullMarked
 final class Catalog {
@@ -44,6 +46,7 @@ final class Catalog {
     this.session = session;
     this.settings = settings;
     session.setReadOnly(true);
+    session.setIsolation(Isolation.READ_COMMITTED);
     session.setTimeoutMillis(database.timeoutMillis());
   }
 
@@ -55,8 +58,12 @@ final class Catalog {
     return session;
   }
 
+  private SqlSession readyForTables() throws SQLException {
+    return transactions.isRunning() ? transactions.ready() : ready();
+  }
+
   SqlDescription describe(String sql) throws SQLException {
-    return ready().describe(sql);
+    return readyForTables().describe(sql);
   }
 
   List<Object[]> rows(String query, Object... parameters) throws SQLException {
@@ -83,7 +90,7 @@ final class Catalog {
             : "SELECT " + values + " FROM (" + statement.sql() + ") q(" + names + ")";
     List<Object[]> rows = new ArrayList<>();
     for (Object[] row :
-        ready()
+        readyForTables()
             .execute(new SqlStatement(sql, statement.parameters(), 0, SqlStatement.Keys.NONE))
             .rowsOrNull()
             .rows()) {

@@ -2,10 +2,11 @@ package dev.lockstep.sql.wire;
 
 import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlSession;
-import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -14,7 +15,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What all connections share.
@@ -33,11 +33,7 @@ record Database(
     Map<String, String> zones,
     int transactionBytes,
     int timeoutMillis) {
-  static Database of(
-      SqlClient client,
-      int transactionBytes,
-      WireServer.@Nullable Isolation given,
-      int timeoutMillis)
+  static Database of(SqlClient client, int transactionBytes, Isolation isolation, int timeoutMillis)
       throws SQLException {
 
     Map<String, Object> properties = client.databaseProperties();
@@ -52,11 +48,9 @@ record Database(
         Integer.parseInt(parts.group(1)) * 10_000
             + Integer.parseInt(Objects.requireNonNullElse(parts.group(2), "0"));
     try (SqlSession session = client.openSession()) {
+      session.setIsolation(Isolation.READ_COMMITTED);
       String user = String.valueOf(rows(session, "SELECT CURRENT_USER").get(0)[0]);
-      boolean readCommitted =
-          given == null
-              ? properties.containsKey(SqlReply.PropertiesAre.POSTGRES_DEFAULTS)
-              : given == WireServer.Isolation.READ_COMMITTED;
+
       Object[] locale =
           rows(
                   session,
@@ -70,7 +64,7 @@ record Database(
       Map<String, String> facts =
           Map.of(
               Settings.DEFAULT_ISOLATION,
-              readCommitted ? "read committed" : Settings.SNAPSHOT,
+              isolation.name().replace('_', ' ').toLowerCase(Locale.ROOT),
               "lc_collate",
               (String) locale[0],
               "lc_ctype",
@@ -91,6 +85,11 @@ record Database(
           transactionBytes,
           timeoutMillis);
     }
+  }
+
+  /** The level that a property of the database names. */
+  static Isolation isolation(SqlClient client, String property) throws SQLException {
+    return Isolation.valueOf(String.valueOf(client.databaseProperties().get(property)));
   }
 
   Database withTimeout(int millis) {

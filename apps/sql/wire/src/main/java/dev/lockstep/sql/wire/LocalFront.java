@@ -1,6 +1,7 @@
 package dev.lockstep.sql.wire;
 
 import dev.lockstep.sql.client.SqlClient;
+import dev.lockstep.sql.message.SqlReply;
 import java.net.Socket;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -30,7 +31,7 @@ public final class LocalFront {
   }
 
   /**
-   * Opens a connection whose transactions are REPEATABLE READ unless they name a level.
+   * Opens a connection .
    *
    * @param timeoutMillis for each statement
    * @param onEnd runs when the front has closed its sessions
@@ -60,7 +61,11 @@ public final class LocalFront {
     Database known = database;
     if (known == null) {
       Database read =
-          Database.of(client, COMMAND_BYTES, WireServer.Isolation.REPEATABLE_READ, timeoutMillis);
+          Database.of(
+              client,
+              COMMAND_BYTES,
+              Database.isolation(client, SqlReply.PropertiesAre.SESSION_ISOLATION),
+              timeoutMillis);
       synchronized (this) {
         known = Objects.requireNonNullElse(database, read);
         database = known;

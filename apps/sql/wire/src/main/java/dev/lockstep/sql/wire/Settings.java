@@ -27,7 +27,7 @@ final class Settings {
   static final String TIME_ZONE = "TimeZone";
   static final String ISOLATION = "transaction_isolation";
   static final String DEFAULT_ISOLATION = "default_transaction_isolation";
-  static final String SNAPSHOT = "repeatable read";
+
   private static final String ANY = "(?s).{0,1000}";
   private static final String TRUE = "on|true|yes|1";
   private static final String FALSE = "off|false|no|0";
@@ -91,7 +91,7 @@ final class Settings {
           new Rule("transaction_timeout", "0", "0", true),
           new Rule("idle_in_transaction_session_timeout", "0", DURATION, false),
           new Rule(ISOLATION, "", LEVELS, false),
-          new Rule(DEFAULT_ISOLATION, SNAPSHOT, LEVELS, false),
+          new Rule(DEFAULT_ISOLATION, "read committed", LEVELS, false),
           new Rule("default_transaction_deferrable", "off", TRUE + "|" + FALSE, true),
           new Rule("role", "none", "none", true));
 
@@ -119,7 +119,7 @@ final class Settings {
 
   private final Map<String, String> initial;
   private final Map<String, String> reported = new HashMap<>();
-  private final boolean hasSnapshotDefault;
+
   private final Set<String> warnings = new LinkedHashSet<>();
   private State state;
 
@@ -131,7 +131,6 @@ final class Settings {
     RULES.forEach(rule -> values.put(rule.name, rule.initial));
     values.putAll(database.facts());
 
-    hasSnapshotDefault = SNAPSHOT.equals(database.facts().get(DEFAULT_ISOLATION));
     state = new State(values, values);
     if (startup.getOrDefault("application_name", "").matches("pg_dump(all)?")) {
       throw Errors.unsupported(
@@ -225,12 +224,9 @@ final class Settings {
     };
   }
 
-  /**
-   * Where REPEATABLE READ is the database's default, programs rely on being begun anew unnoticed.
-   */
   Isolation isolation() throws SQLException {
     return switch (get(ISOLATION)) {
-      case SNAPSHOT -> hasSnapshotDefault ? Isolation.SNAPSHOT : Isolation.REPEATABLE_READ;
+      case "repeatable read" -> Isolation.REPEATABLE_READ;
       case "serializable" -> Isolation.SERIALIZABLE;
       default -> Isolation.READ_COMMITTED;
     };

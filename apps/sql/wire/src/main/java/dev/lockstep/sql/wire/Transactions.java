@@ -332,6 +332,11 @@ final class Transactions implements AutoCloseable {
     return session;
   }
 
+  /** Whether the session has begun a transaction that has not failed. */
+  boolean isRunning() {
+    return block != Block.FAILED && session.isInTransaction();
+  }
+
   boolean hasChangedSchema() {
     return session.hasChangedSchema();
   }
@@ -352,8 +357,8 @@ final class Transactions implements AutoCloseable {
   }
 
   /**
-   * A transaction that only reads has no committee to hold a lock. For {@code pg_dump}, a query of
-   * each table stands for one.
+   * A read-only transaction cannot lock tables. For {@code pg_dump}, a query of each table takes
+   * the same lock.
    */
   Result lock(Sql sql) throws SQLException {
     requireBlock("LOCK TABLE");

@@ -2,6 +2,8 @@ package dev.lockstep.sql.wire;
 
 import dev.lockstep.capacity.Capacity;
 import dev.lockstep.sql.client.SqlClient;
+import dev.lockstep.sql.message.Isolation;
+import dev.lockstep.sql.message.SqlReply;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -40,8 +42,7 @@ public final class WireServer implements AutoCloseable {
    *
    * @param port 0 takes a free one
    * @param timeout for each statement
-   * @param isolation null gives PostgreSQL's, or REPEATABLE READ in a database from an earlier
-   *     release
+   * @param isolation null gives PostgreSQL's, or SERIALIZABLE in a database from an early release
    * @param memoryBytes the most for messages, and as much for results and for what sessions keep
    */
   public record Options(
@@ -83,7 +84,9 @@ public final class WireServer implements AutoCloseable {
             Database.of(
                 login.client,
                 login.transactionBytes,
-                options.isolation,
+                options.isolation != null
+                    ? options.isolation
+                    : Database.isolation(login.client, SqlReply.PropertiesAre.FRONT_ISOLATION),
                 (int) options.timeout.toMillis());
       }
       return database;
@@ -96,12 +99,6 @@ public final class WireServer implements AutoCloseable {
 
   private final Capacity strangers = new Capacity("strangers", STRANGERS_MAX);
   private final Connections connections;
-
-  /** The level of transactions that name none. */
-  public enum Isolation {
-    READ_COMMITTED,
-    REPEATABLE_READ
-  }
 
   /**
    * Starts to serve. The first login also stands for every user name that no other has.

@@ -44,6 +44,7 @@ public final class ScriptWriter {
     }
 
     connection.setReadOnly(true);
+    connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
     connection.setAutoCommit(false);
     out.write(BEGINNING + "PostgreSQL\n");
     out.write(
@@ -52,9 +53,9 @@ public final class ScriptWriter {
         SET standard_conforming_strings = on;
         SET check_function_bodies = false;
         """);
-    boolean more = true;
-    while (more) {
-      more = copy(connection, ExportRequest.NEXT);
+    int page = 0;
+    while (copy(connection, ExportRequest.page(page))) {
+      page++;
     }
     connection.setAutoCommit(true);
     connection.setReadOnly(false);

@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a statement is executed . The same on all replicas.
+ * How a statement is executed. The same on all replicas.
  *
  * @param plain the statement that draws from the engine's sequences
  * @param numbered the same with parameters for what it draws; null if that is not possible
@@ -26,7 +26,6 @@ public record Analysis(
     boolean listed,
     @Nullable String summing,
     @Nullable List<String> labels,
-    Locking locking,
     @Nullable Shape shape) {
 
   /** How far replicas can rely on getting the same result, from the most to the least. */
@@ -54,12 +53,6 @@ public record Analysis(
 
   /** The same for an execution that is not proved deterministic. */
   Analysis unproved() {
-    return new Analysis(
-        plain, numbered, Mode.RECORDED, traits, listed, summing, labels, locking, shape);
-  }
-
-  /** Whether it locks rows with {@code FOR UPDATE} or the like. */
-  public boolean locks() {
-    return locking.query() != null || locking.recorded();
+    return new Analysis(plain, numbered, Mode.RECORDED, traits, listed, summing, labels, shape);
   }
 }

@@ -70,7 +70,6 @@ public final class Analyzer {
   private final Numbering numbering;
   private final DefinitionRules definitions;
 
-  private final LockFinder locks;
   private final Proofs proofs;
   private final Map<Key, Analysis> cache = new ConcurrentHashMap<>();
   private final AtomicLong cachedCharacters = new AtomicLong();
@@ -84,8 +83,8 @@ public final class Analyzer {
     schema = control.refresh(tables);
     names = new Names(control, source, schema, tables, true);
     Names inDefinitions = new Names(control, source, schema, tables, false);
-    locks = new LockFinder(schema, tables, source);
-    code = new StoredCode(inDefinitions, schema, locks);
+
+    code = new StoredCode(inDefinitions, schema);
     numbering = new Numbering(source, names, schema, code, control.sequenceNames());
     definitions = new DefinitionRules(inDefinitions, schema, code, source, control.placedByOid());
   }
@@ -190,7 +189,7 @@ public final class Analyzer {
           "the name " + EngineControl.OWN_SCHEMA + " is reserved for Lockstep's own objects");
     }
     if (given.is(0, "DO", "LOCK")) {
-      EngineStatements statements = new EngineStatements(definitions, code, locks);
+      EngineStatements statements = new EngineStatements(definitions, code);
       return given.is(0, "DO") ? statements.block(given) : statements.tableLock(given);
     }
     boolean setsConstraints =
@@ -202,8 +201,7 @@ public final class Analyzer {
         setsConstraints ? StatementPolicy.Kind.CHANGE : Grammar.kind(given.list());
     if (kind == StatementPolicy.Kind.DEFINE || setsConstraints) {
       Plan plan = new Plan(kind, given.sql(), List.of(), Plan.Order.NONE, List.of(), true, false);
-      return new Analysis(
-          plan, plan, Analysis.Mode.DIRECT, Set.of(), false, null, null, Locking.NONE, null);
+      return new Analysis(plan, plan, Analysis.Mode.DIRECT, Set.of(), false, null, null, null);
     }
     Scan scan = new Scan(given, names, inSchema);
     SingleWrite write = SingleWrite.of(given, inSchema, schema, source);
@@ -295,9 +293,9 @@ public final class Analyzer {
       throws RefusedSql {
     Set<Trait> traits = effects.traits;
     SingleWrite write = SingleWrite.of(tokens, inSchema, schema, source);
-    Locking locking = locks.of(tokens, inSchema, write, effects.locks);
+
     boolean moves =
-        locking.recorded()
+        traits.contains(Trait.LOCKS)
             || traits.contains(Trait.WRITES)
             || traits.contains(Trait.DRAWS)
             || traits.contains(Trait.SETS_SEQUENCE);
@@ -328,10 +326,8 @@ public final class Analyzer {
                     || write.cascadesFromManyRows()
                     || (write.returnsRows() && !listed)));
     Analysis.Mode mode = Analysis.Mode.DIRECT;
-    if (!trouble.isEmpty()
-        || locking.recorded()
-        || (write != null && write.dependsOnOrder())
-        || (involved && draws)) {
+    if (!trouble.isEmpty() || (write != null && write.dependsOnOrder()) || (involved && draws)) {
+
       mode = Analysis.Mode.RECORDED;
     } else if (involved) {
       mode = Analysis.Mode.REPEATABLE;
@@ -356,7 +352,6 @@ public final class Analyzer {
             ? write.summing(numbered.sql())
             : null,
         columns == null ? null : columns.stream().map(SqlColumn::label).toList(),
-        locking,
         !compared ? Shape.of(tokens) : null);
   }
 

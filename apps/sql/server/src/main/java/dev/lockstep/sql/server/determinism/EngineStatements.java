@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server.determinism;
 
-import dev.lockstep.sql.server.engine.RowLock;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -8,9 +7,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
-/** Analyzes {@code DO} and {@code LOCK TABLE}, which only a committee can execute. */
+/** Analyzes {@code DO} and {@code LOCK TABLE}. */
 @NullMarked
-record EngineStatements(DefinitionRules definitions, StoredCode code, LockFinder locks) {
+record EngineStatements(DefinitionRules definitions, StoredCode code) {
   /** Like a call of a function with that body. */
   Analysis block(Tokens tokens) throws RefusedSql {
     if (tokens.size() != 2 || !tokens.is(1, Token.Kind.STRING)) {
@@ -22,7 +21,7 @@ record EngineStatements(DefinitionRules definitions, StoredCode code, LockFinder
       throw new RefusedSql("0A000", effects.refusal);
     }
     effects.traits.add(Trait.WRITES);
-    return recorded("DO " + quoted, effects.traits, effects.locks);
+    return recorded("DO " + quoted, effects.traits);
   }
 
   /**
@@ -38,35 +37,18 @@ record EngineStatements(DefinitionRules definitions, StoredCode code, LockFinder
             .collect(Collectors.joining(" "));
     String clause =
         in == end || asked.equals("IN ACCESS EXCLUSIVE MODE") ? "IN EXCLUSIVE MODE" : asked;
-    RowLock.Mode mode =
-        switch (clause) {
-          case "IN EXCLUSIVE MODE" -> RowLock.Mode.UPDATE;
-          case "IN SHARE ROW EXCLUSIVE MODE" -> RowLock.Mode.NO_KEY_UPDATE;
-          case "IN SHARE MODE" -> RowLock.Mode.SHARE;
-          default -> RowLock.Mode.REFERENCE;
-        };
+
     return recorded(
         tokens.text(0, in) + " " + clause + (waits ? "" : " NOWAIT"),
-        EnumSet.of(Trait.LOCKS_TABLE),
-        locks.tablesNamedIn(tokens).stream()
-            .map(table -> new RowLock(table, RowLock.WHOLE, mode))
-            .collect(Collectors.toSet()));
+        EnumSet.of(Trait.LOCKS_TABLE));
   }
 
-  private static Analysis recorded(String sql, Set<Trait> traits, Set<RowLock> whole) {
+  private static Analysis recorded(String sql, Set<Trait> traits) {
     traits.add(Trait.SESSION);
     Plan plan =
         new Plan(
             StatementPolicy.Kind.CHANGE, sql, List.of(), Plan.Order.NONE, List.of(), false, false);
     return new Analysis(
-        plan,
-        null,
-        Analysis.Mode.RECORDED,
-        Set.copyOf(traits),
-        false,
-        null,
-        null,
-        new Locking(whole, List.of(), null, !whole.isEmpty()),
-        null);
+        plan, null, Analysis.Mode.RECORDED, Set.copyOf(traits), false, null, null, null);
   }
 }

@@ -4,10 +4,9 @@ import dev.lockstep.sql.server.determinism.StatementPolicy.Kind;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** What the words of a statement tell . */
+/** What the words of a statement tell. */
 @NullMarked
 public final class Grammar {
   public static final int SQL_CHARACTERS_MAX = 1 << 20;
@@ -58,9 +57,13 @@ public final class Grammar {
 
   /** Whether FOR UPDATE, or the like, begins here. */
   static boolean locks(List<Token> tokens, int at) {
+    List<Token> words = tokens.subList(at, Math.min(tokens.size(), at + 3));
     return tokens.get(at).is("FOR")
-        && at + 1 < tokens.size()
-        && Stream.of("UPDATE", "SHARE", "NO", "KEY").anyMatch(tokens.get(at + 1)::is);
+        && words.size() > 1
+        && (words.get(1).is("UPDATE")
+            || words.get(1).is("SHARE")
+            || says(words, "NO", "KEY")
+            || says(words, "KEY", "SHARE"));
   }
 
   public static boolean says(List<Token> tokens, String word, String next) {

@@ -171,6 +171,9 @@ final class Scan {
     if (tokens.is(at, "OVER")) {
       traits.add(Trait.ORDERED);
     }
+    if (Grammar.locks(tokens.list(), at)) {
+      traits.add(Trait.LOCKS);
+    }
     if (tokens.is(at, "SKIP") && tokens.is(at + 1, "LOCKED")) {
       traits.addAll(List.of(Trait.SKIPS, Trait.SESSION));
     }

@@ -3,7 +3,6 @@ package dev.lockstep.sql.server.determinism;
 import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.EngineControl;
-import dev.lockstep.sql.server.engine.LockTargets;
 import dev.lockstep.sql.server.engine.TableInfo;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -58,11 +57,6 @@ final class SingleWrite {
     return tokens.is(0, "INSERT");
   }
 
-  /** Whether it is an {@code ON CONFLICT DO UPDATE} with a condition. */
-  boolean mayLockWithoutWriting() {
-    return isInsert() && tokens.find(find("UPDATE"), tokens.size(), 0, "WHERE") < tokens.size();
-  }
-
   private int find(String... words) {
     return tokens.find(next, tokens.size(), 0, words);
   }
@@ -77,7 +71,10 @@ final class SingleWrite {
 
   /** See {@link Analysis#summing}. */
   String summing(String sql) {
-    String row = LockTargets.text("", table.stored().stream().map(TableInfo.Column::name).toList());
+    String row =
+        "ROW("
+            + Dialect.list(table.stored().stream().map(TableInfo.Column::name).toList())
+            + ")::text";
     return "WITH lockstep_written AS (%s RETURNING pg_catalog.hashtextextended(%s.bounded(%s), 0) AS hash) SELECT count(*)::text, coalesce(sum(hash), 0)::text FROM lockstep_written"
         .formatted(sql, EngineControl.OWN_SCHEMA, row);
   }
@@ -166,7 +163,7 @@ final class SingleWrite {
   private boolean hasUniqueKey() {
     boolean inherited =
         schema.parents().values().stream().anyMatch(each -> each.contains(table.qualified()));
-    return !table.primaryKey().isEmpty() && !inherited && !schema.hasDeferrableKey(table);
+    return !table.primaryKey().isEmpty() && !inherited && !schema.hasDeferrableKey().test(table);
   }
 
   private void collectEqualities(int from, int to, Set<String> given) {

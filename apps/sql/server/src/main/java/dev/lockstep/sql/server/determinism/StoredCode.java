@@ -1,11 +1,9 @@
 package dev.lockstep.sql.server.determinism;
 
 import dev.lockstep.sql.server.engine.DatabaseSchema;
-import dev.lockstep.sql.server.engine.RowLock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,22 +33,19 @@ final class StoredCode {
   static final class Effects {
     final Set<Trait> traits = EnumSet.noneOf(Trait.class);
 
-    /** What functions lock with {@code FOR UPDATE} and the like. */
-    final Set<RowLock> locks = new HashSet<>();
-
     @Nullable String refusal;
 
     /** Returns whether that was news. */
     boolean add(Effects other) {
       boolean refused = refusal == null && other.refusal != null;
       refusal = refused ? other.refusal : refusal;
-      boolean locked = locks.addAll(other.locks);
-      return traits.addAll(other.traits) || refused || locked;
+
+      return traits.addAll(other.traits) || refused;
     }
   }
 
   private final Names names;
-  private final LockFinder locks;
+
   private final DatabaseSchema schema;
   private final Map<String, Effects> routines = new TreeMap<>();
   private final Map<DatabaseSchema.Expression, Effects> expressions = new ConcurrentHashMap<>();
@@ -58,8 +53,8 @@ final class StoredCode {
   /** What a write to any table may set off. */
   private final Effects anyWrite = new Effects();
 
-  StoredCode(Names names, DatabaseSchema schema, LockFinder locks) {
-    this.locks = locks;
+  StoredCode(Names names, DatabaseSchema schema) {
+
     this.names = names;
     this.schema = schema;
     Map<String, Set<String>> uses = new TreeMap<>();
@@ -94,7 +89,7 @@ final class StoredCode {
         Tokens tokens = Tokens.of(source);
         Scan scan = new Scan(tokens, names, "");
         used.addAll(scan.routines);
-        effects.locks.addAll(locks.wholeTables(tokens));
+
         effects.traits.addAll(scan.traits);
         String refusal = scan.refusal == null && !view ? unrecordedStatement(tokens) : scan.refusal;
         if (scan.callsReplaced) {

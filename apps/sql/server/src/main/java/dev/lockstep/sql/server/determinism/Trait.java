@@ -41,6 +41,8 @@ public enum Trait {
    * has read.
    */
   CATCHES,
+  /** It locks rows with {@code FOR UPDATE} or the like. */
+  LOCKS,
   /** It is {@code LOCK TABLE}. */
   LOCKS_TABLE,
   /** It skips locked rows. */

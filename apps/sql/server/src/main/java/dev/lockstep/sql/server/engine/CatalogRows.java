@@ -19,12 +19,13 @@ import org.jspecify.annotations.Nullable;
  * changed only relations which it has locked, only their rows are read again.
  *
  * <p>Each query has a column {@code relation}, with the OID of the relation that its row describes,
- * or else 0.
+ * or else 0. In a union that must have the type oid everywhere, or PostgreSQL reads all rows.
  */
 @NullMarked
 final class CatalogRows {
   /**
    * In place of a relation: another object may have changed with one, because it uses its row type.
+   * A new table can also take the name of an array type, which begins with an underscore.
    */
   private static final long UNKNOWN = 0;
 
@@ -41,6 +42,7 @@ final class CatalogRows {
           JOIN pg_depend d ON refclassid = 'pg_class'::regclass AND refobjid = relation
           JOIN pg_rewrite w ON classid = 'pg_rewrite'::regclass AND w.oid = d.objid)
       SELECT relation FROM changed
+      UNION SELECT 0 FROM changed JOIN pg_class c ON c.oid = relation WHERE left(relname, 1) = '_'
       UNION SELECT 0 FROM changed JOIN pg_class c ON c.oid = relation JOIN pg_type t ON t.oid = c.reltype
         JOIN pg_depend ON refclassid = 'pg_type'::regclass AND refobjid = ANY (ARRAY[t.oid, typarray]) AND deptype = 'n'\
       """;

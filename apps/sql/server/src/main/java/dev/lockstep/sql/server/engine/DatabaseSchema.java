@@ -1,13 +1,16 @@
 package dev.lockstep.sql.server.engine;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -82,17 +85,42 @@ public record DatabaseSchema(
         || parents.getOrDefault(table, Set.of()).stream().anyMatch(each -> isPartOf(each, whole));
   }
 
-  /** Whether several rows of a table can have the same primary key within a transaction. */
-  public boolean hasDeferrableKey(TableInfo table) {
-    return references.stream()
-        .anyMatch(each ->
-            each.parent() == null
-                && each.columns().equals(table.primaryKey())
-                && isPartOf(table.qualified(), each.child()));
+  /** Tells whether several rows of a table can have the same primary key within a transaction. */
+  public Predicate<TableInfo> hasDeferrableKey() {
+    List<Reference> keys = references.stream().filter(each -> each.parent() == null).toList();
+    return table ->
+        keys.stream()
+            .anyMatch(each ->
+                each.columns().equals(table.primaryKey())
+                    && isPartOf(table.qualified(), each.child()));
   }
 
   /** The quoted, qualified form of a name. */
   public static String name(String... parts) {
     return Arrays.stream(parts).map(Dialect::quoted).collect(Collectors.joining("."));
+  }
+
+  /**
+   * A row can be reached through its partition or through a table above it. So all tables of a
+   * hierarchy share one name, that of its first table without a parent.
+   */
+  Map<String, String> roots() {
+    Map<String, Set<String>> neighbours = new HashMap<>();
+    parents.forEach((part, above) ->
+        above.forEach(parent -> {
+          put(neighbours, part, parent);
+          put(neighbours, parent, part);
+        }));
+    Map<String, String> roots = new HashMap<>();
+    for (String top : new TreeSet<>(neighbours.keySet())) {
+      Deque<String> open = new ArrayDeque<>(parents.containsKey(top) ? List.of() : List.of(top));
+      while (!open.isEmpty()) {
+        String next = open.pop();
+        if (roots.putIfAbsent(next, top) == null) {
+          open.addAll(neighbours.getOrDefault(next, Set.of()));
+        }
+      }
+    }
+    return roots;
   }
 }

@@ -1,6 +1,8 @@
 package dev.lockstep.sql.server.engine;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** How PostgreSQL writes names. */
@@ -19,5 +21,10 @@ public final class Dialect {
   /** A name as it is stored, to be put into a statement. */
   public static String quoted(String name) {
     return '"' + name.replace("\"", "\"\"") + '"';
+  }
+
+  /** Quoted names between commas. */
+  public static String list(List<String> names) {
+    return names.stream().map(Dialect::quoted).collect(Collectors.joining(", "));
   }
 }

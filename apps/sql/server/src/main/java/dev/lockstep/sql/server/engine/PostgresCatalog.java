@@ -134,30 +134,31 @@ final class PostgresCatalog {
       RELATIONS
           + """
           SELECT 'row security that applies to the owner would hide rows of ' || name
-              || ' from checkpoints' FROM r WHERE relforcerowsecurity
+              || ' from checkpoints', oid AS relation FROM r WHERE relforcerowsecurity
           UNION ALL
           SELECT 'trigger ' || t.tgname || ' would fire again when recorded rows are applied;'
-              || ' use a plain trigger, not a REPLICA, ALWAYS or CONSTRAINT trigger'
-          FROM pg_trigger t JOIN r ON r.oid = t.tgrelid
+              || ' use a plain trigger, not a REPLICA, ALWAYS or CONSTRAINT trigger', t.tgrelid
+          FROM pg_trigger t
           WHERE t.tgenabled IN ('R', 'A') OR NOT t.tgisinternal AND t.tgconstraint <> 0
           UNION ALL
           SELECT 'constraint ' || k.conname || ' is not supported: an exclusion constraint must not'
-              || ' be DEFERRABLE, and a CHECK must hold for all rows'
+              || ' be DEFERRABLE, and a CHECK must hold for all rows', k.conrelid
           FROM pg_constraint k
           WHERE k.contype = 'x' AND k.condeferrable OR k.contype = 'c' AND NOT k.convalidated
           UNION ALL
           SELECT pg_describe_object(d.classid, d.objid, 0) || ' calls ' || p.proname
               || ', so stored rows might not load from a checkpoint later; constraints, indexes and'
-              || ' generated columns can use built-in functions that depend only on the row'
-          FROM pg_depend d JOIN pg_proc p ON p.oid = d.refobjid
+              || ' generated columns can use built-in functions that depend only on the row', o.relation
+          FROM (SELECT 'pg_constraint'::regclass::oid, oid, conrelid FROM pg_constraint
+              UNION ALL SELECT 'pg_class'::regclass::oid, indexrelid, indrelid FROM pg_index
+              UNION ALL SELECT 'pg_class'::regclass::oid, partrelid, partrelid FROM pg_partitioned_table
+              UNION ALL SELECT 'pg_attrdef'::regclass::oid, f.oid, adrelid FROM pg_attrdef f
+                  JOIN pg_attribute a ON a.attrelid = f.adrelid AND a.attnum = f.adnum WHERE a.attgenerated <> ''
+              ) o (class, id, relation)
+              JOIN pg_depend d ON d.classid = o.class AND d.objid = o.id JOIN pg_proc p ON p.oid = d.refobjid
           WHERE d.refclassid = 'pg_proc'::regclass AND p.oid >= 16384 AND d.deptype = 'n'
-              AND (d.classid IN ('pg_constraint'::regclass, 'pg_class'::regclass)
-                  OR d.classid = 'pg_attrdef'::regclass AND EXISTS (
-                      SELECT FROM pg_attrdef f JOIN pg_attribute a
-                          ON a.attrelid = f.adrelid AND a.attnum = f.adnum
-                      WHERE f.oid = d.objid AND a.attgenerated <> ''))
           UNION ALL
-          SELECT 'function ' || p.proname || ' may set search_path, but no other setting'
+          SELECT 'function ' || p.proname || ' may set search_path, but no other setting', 0::oid
           FROM pg_proc p, unnest(p.proconfig) setting
           WHERE p.oid >= 16384 AND setting NOT LIKE 'search\\_path=%'
             AND p.pronamespace::regnamespace::text <> '@'\
@@ -348,7 +349,9 @@ final class PostgresCatalog {
    */
   static void check(Connection connection, CatalogRows rows, Set<String> tolerated)
       throws SQLException {
-    for (String reason : forbidden(connection)) {
+    Set<String> reasons = new TreeSet<>();
+    rows.eachChanged(connection, FORBIDDEN, row -> reasons.add(row.getString(1)));
+    for (String reason : reasons) {
       if (!tolerated.contains(reason)) {
         throw new SQLException(reason, "0A000");
       }

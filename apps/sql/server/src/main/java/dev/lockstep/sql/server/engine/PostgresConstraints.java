@@ -76,7 +76,7 @@ final class PostgresConstraints {
   }
 
   /** Markers for texts that are read as the types of a table's columns. */
-  static List<String> markers(String table, List<String> columns) {
+  private static List<String> markers(String table, List<String> columns) {
     return columns.stream()
         .map(column -> "COALESCE(?, (NULL::" + table + ")." + Dialect.quoted(column) + ")")
         .toList();
@@ -86,20 +86,6 @@ final class PostgresConstraints {
     Set<Key> keys = keys(reference.parent(), reference.parentColumns(), -1);
     keys.removeAll(keys(reference.parent(), reference.parentColumns(), 1));
     return keys;
-  }
-
-  /** The lock fails with 40001 if the parent was removed since the snapshot. */
-  void lockParents(JdbcConnection connection) throws SQLException {
-    for (DatabaseSchema.Reference reference : references) {
-      String parent = reference.parent();
-      if (parent != null) {
-        Set<Key> keys = keys(reference.child(), reference.columns(), 1);
-        keys.removeAll(keys(reference.child(), reference.columns(), -1));
-        for (Key key : keys) {
-          find(connection, reference, parent, reference.parentColumns(), key, " FOR KEY SHARE");
-        }
-      }
-    }
   }
 
   boolean areDeferrable() {

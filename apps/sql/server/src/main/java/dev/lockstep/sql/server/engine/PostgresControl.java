@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -93,15 +94,10 @@ final class PostgresControl implements EngineControl {
       Map<String, TableInfo> tables,
       DatabaseSchema schema,
       Set<String> partitioned,
-      LockTargets locks,
+      Map<String, String> roots,
       Map<String, String> placedByOid) {
     static final Layout EMPTY =
-        new Layout(
-            Map.of(),
-            DatabaseSchema.empty(),
-            Set.of(),
-            new LockTargets(DatabaseSchema.empty(), List.of()),
-            Map.of());
+        new Layout(Map.of(), DatabaseSchema.empty(), Set.of(), Map.of(), Map.of());
 
     /**
      * The table through which rows are written that were read from this one, with their columns.
@@ -120,7 +116,7 @@ final class PostgresControl implements EngineControl {
     }
 
     String root(String table) {
-      return locks.whole(table, RowLock.Mode.WRITE).table();
+      return roots.getOrDefault(table, table);
     }
   }
 
@@ -286,7 +282,7 @@ final class PostgresControl implements EngineControl {
 
   @Override
   public Map<String, String> objects() throws SQLException {
-    return transaction(connection -> PostgresObjects.read(connection.jdbc()));
+    return transaction(connection -> PostgresObjects.read(connection.jdbc(), rows));
   }
 
   PostgresNames names() {
@@ -439,8 +435,9 @@ final class PostgresControl implements EngineControl {
       }
       Map<String, TableInfo> byName = new HashMap<>();
       DatabaseSchema schema = PostgresCatalog.schema(connection.jdbc(), rows);
+      Predicate<TableInfo> isDeferrable = schema.hasDeferrableKey();
       for (TableInfo table : tables) {
-        List<String> key = schema.hasDeferrableKey(table) ? List.of() : table.primaryKey();
+        List<String> key = isDeferrable.test(table) ? List.of() : table.primaryKey();
         byName.put(
             table.qualified(), new TableInfo(table.schema(), table.name(), table.columns(), key));
       }
@@ -451,7 +448,7 @@ final class PostgresControl implements EngineControl {
               byName,
               schema,
               PostgresCatalog.names(connection.jdbc(), rows, 'p'),
-              new LockTargets(schema, tables),
+              schema.roots(),
               hazards().placedByOid(schema));
       return schema;
     });

@@ -54,6 +54,11 @@ public final class PostgresEngine extends JdbcEngine {
   private volatile PostgresOuterTransaction outerOrNull;
 
   /**
+   * Of the last outer transaction. Planning the catalogue's queries costs more than running them.
+   */
+  private volatile Connection spareOrNull;
+
+  /**
    * @param url {@code jdbc:postgresql:...}
    * @param user who owns the database; may set {@code session_replication_role}, since foreign keys
    *     are switched off while a state is loaded; null if the address names user and password
@@ -102,7 +107,7 @@ public final class PostgresEngine extends JdbcEngine {
   }
 
   /** For a connection that outlasts definitions. */
-  Connection connectWithoutCaches() throws SQLException {
+  private Connection connectWithoutCaches() throws SQLException {
     Properties without = new Properties();
     without.putAll(properties);
     without.put("prepareThreshold", "0");
@@ -111,7 +116,13 @@ public final class PostgresEngine extends JdbcEngine {
   }
 
   OuterTransaction beginOuter(int lockMillis) throws SQLException {
-    outerOrNull = new PostgresOuterTransaction(this, connectWithoutCaches(), lockMillis);
+    Connection spare = spareOrNull;
+    spareOrNull = null;
+    outerOrNull =
+        new PostgresOuterTransaction(
+            this,
+            spare != null && spare.isValid(ALIVE_SECONDS) ? spare : connectWithoutCaches(),
+            lockMillis);
     return outerOrNull;
   }
 
@@ -119,9 +130,21 @@ public final class PostgresEngine extends JdbcEngine {
     return outerOrNull;
   }
 
-  void endOuter() {
+  /**
+   * @param reusableOrNull its connection, unless that is closed
+   */
+  void endOuter(Connection reusableOrNull) {
+    spareOrNull = reusableOrNull;
     outerOrNull = null;
     dropIdle();
+  }
+
+  private void dropSpare() {
+    Connection spare = spareOrNull;
+    spareOrNull = null;
+    if (spare != null) {
+      new JdbcConnection(this, spare).discard();
+    }
   }
 
   @Override
@@ -284,6 +307,7 @@ public final class PostgresEngine extends JdbcEngine {
   @Override
   public void clear() throws SQLException {
     dropIdle();
+    dropSpare();
     control.forget();
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {
@@ -362,6 +386,7 @@ public final class PostgresEngine extends JdbcEngine {
       outer.rollback();
     }
     control.close();
+    dropSpare();
     super.close();
     closeWitness();
     if (serverOrNull != null) {

@@ -34,7 +34,7 @@ final class PostgresHazards {
       UNION ALL SELECT CASE attgenerated WHEN '' THEN 'default ' ELSE 'generated ' END || d.oid,
         adrelid, 'the value of column ' || attname, adbin::text
         FROM pg_attrdef d JOIN pg_attribute ON attrelid = adrelid AND attnum = adnum
-      UNION ALL SELECT 'domain ' || oid || typdefaultbin::text, 0, 'the default of domain ' || typname,
+      UNION ALL SELECT 'domain ' || oid || typdefaultbin::text, 0::oid, 'the default of domain ' || typname,
         typdefaultbin::text FROM pg_type WHERE oid >= 16384 AND typdefaultbin IS NOT NULL
       UNION ALL SELECT 'key ' || partrelid, partrelid, 'the partition key of ' || partrelid::regclass,
         partexprs::text FROM pg_partitioned_table WHERE partexprs IS NOT NULL\
@@ -86,11 +86,11 @@ final class PostgresHazards {
       Optional.ofNullable(each.doubtful).ifPresent(doubtful::add);
       Optional.ofNullable(each.hashedByOid).ifPresent(hashedByOid::add);
     }
-    List<List<Long>> inheritance = new ArrayList<>();
-    PostgresCatalog.each(
-        connection,
-        "SELECT inhrelid, inhparent FROM pg_inherits",
-        row -> inheritance.add(List.of(row.getLong(1), row.getLong(2))));
+    List<List<Long>> inheritance =
+        rows.all(
+            connection,
+            "SELECT inhrelid AS relation, inhparent FROM pg_inherits JOIN pg_class c ON c.oid = inhrelid WHERE relkind IN ('r', 'p')",
+            row -> List.of(row.getLong(1), row.getLong(2)));
     // A statement on any table of a hierarchy may reach the doubtful one.
     for (int before = 0; before < doubtful.size(); ) {
       before = doubtful.size();

@@ -122,8 +122,7 @@ final class PostgresLoader extends JdbcLoader {
           "COPY %s (%s) FROM STDIN"
               .formatted(
                   into.qualified(),
-                  LockTargets.list(
-                      "", into.stored().stream().map(TableInfo.Column::name).toList()));
+                  Dialect.list(into.stored().stream().map(TableInfo.Column::name).toList()));
       copy =
           new BufferedWriter(
               new OutputStreamWriter(

@@ -28,18 +28,29 @@ record PostgresNames(
   private static final String INTERVALS =
       """
       SELECT attrelid AS relation FROM pg_attribute WHERE attrelid >= 16384 AND atttypid IN (1186, 1187)
-      UNION ALL SELECT 0 FROM pg_type WHERE typbasetype IN (1186, 1187)
-      UNION ALL SELECT 0 FROM pg_range WHERE rngsubtype IN (1186, 1187)
+      UNION ALL SELECT 0::oid FROM pg_type WHERE typbasetype IN (1186, 1187)
+      UNION ALL SELECT 0::oid FROM pg_range WHERE rngsubtype IN (1186, 1187)
       UNION ALL SELECT conrelid FROM pg_constraint WHERE conbin::text ~ 'type 118[67] '\
       """;
 
+  private static final String TYPES =
+      """
+      SELECT t.oid::int4, nspname, typname, c.oid AS relation FROM pg_class c
+        JOIN pg_type t ON t.oid = ANY (ARRAY[reltype, (SELECT typarray FROM pg_type WHERE oid = reltype)])
+        JOIN pg_namespace n ON n.oid = typnamespace WHERE c.oid >= 16384
+      UNION ALL SELECT t.oid::int4, nspname, t.typname, 0::oid FROM pg_type t
+        JOIN pg_namespace n ON n.oid = t.typnamespace LEFT JOIN pg_type element ON element.oid = t.typelem
+        WHERE t.oid >= 16384 AND t.typrelid = 0 AND coalesce(element.typrelid, 0) = 0\
+      """;
+
   static PostgresNames read(Connection connection, CatalogRows rows) throws SQLException {
-    // A new table can rename the array type of another.
     Map<Integer, String> types = new HashMap<>();
-    PostgresCatalog.each(
-        connection,
-        "SELECT t.oid::int4, nspname, typname FROM pg_type t JOIN pg_namespace n ON n.oid = typnamespace WHERE t.oid >= 16384",
-        row -> types.put(row.getInt(1), DatabaseSchema.name(row.getString(2), row.getString(3))));
+    rows.all(
+            connection,
+            TYPES,
+            row ->
+                Map.entry(row.getInt(1), DatabaseSchema.name(row.getString(2), row.getString(3))))
+        .forEach(each -> types.put(each.getKey(), each.getValue()));
     return new PostgresNames(
         PostgresCatalog.names(connection, rows, 'v'),
         PostgresCatalog.names(connection, rows, 'S'),

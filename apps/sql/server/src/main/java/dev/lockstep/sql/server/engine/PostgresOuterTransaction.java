@@ -65,15 +65,19 @@ final class PostgresOuterTransaction implements OuterTransaction {
       connection.run(settings);
       checkApplied();
       connection.commit();
-    } finally {
+    } catch (SQLException | RuntimeException e) {
       rollback();
+      throw e;
     }
+    // PL/pgSQL keeps the types of a function's variables, but a script calls no function of the
+    // application.
+    engine.endOuter(connection.jdbc());
   }
 
   @Override
   public void rollback() {
     connection.rollbackQuietly();
     connection.discard();
-    engine.endOuter();
+    engine.endOuter(null);
   }
 }

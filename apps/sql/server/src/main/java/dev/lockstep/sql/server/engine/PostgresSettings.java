@@ -50,7 +50,7 @@ final class PostgresSettings {
   static String path(String schema) {
     List<String> path =
         SessionScope.isOne(schema) ? SessionScope.parse(schema).path() : List.of(schema);
-    return path.isEmpty() ? "''" : LockTargets.list("", path);
+    return path.isEmpty() ? "''" : Dialect.list(path);
   }
 
   /** Until the end of the transaction. Settings that are not given get their fixed values. */

@@ -23,23 +23,27 @@ final class PostgresStoredTypes {
   private static final String SHAPES =
       PostgresCatalog.RELATIONS
           + """
-          SELECT r.oid AS relation, r.name, array_agg(shape) FROM r JOIN (
-            WITH RECURSIVE parts (whole, part, owner) AS (%s),
-            uses (relation, type) AS (
-              SELECT attrelid, atttypid FROM pg_attribute WHERE atttypid >= 16384
-              UNION SELECT oid, reltype FROM pg_class WHERE oid IN (
-                SELECT conrelid FROM pg_constraint WHERE conbin::text ~ ':varattno 0 '
-                UNION SELECT indrelid FROM pg_index WHERE concat(indexprs, indpred) ~ ':varattno 0 ')
-              UNION SELECT relation, part FROM uses JOIN parts ON whole = type WHERE part >= 16384)
-            SELECT relation, e.oid || ' ' || enumlabel FROM uses JOIN pg_enum e ON enumtypid = type
-            UNION ALL SELECT relation, type || ' ' || ARRAY(
-                SELECT attname FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0
-                ORDER BY attnum)::text
-              FROM uses JOIN pg_class c ON reltype = type
-          ) shapes (relation, shape) ON relation = r.oid
-          WHERE r.relkind = 'r' GROUP BY 1, 2\
-          """
-              .formatted(PostgresTrees.PARTS);
+          SELECT r.oid AS relation, r.name, shapes FROM r, LATERAL (
+            WITH RECURSIVE uses (type) AS (
+              SELECT atttypid FROM pg_attribute WHERE attrelid = r.oid AND atttypid >= 16384
+              UNION SELECT reltype FROM pg_class WHERE oid = r.oid AND (
+                EXISTS (SELECT FROM pg_constraint WHERE conrelid = r.oid AND conbin::text ~ ':varattno 0 ')
+                OR EXISTS (SELECT FROM pg_index WHERE indrelid = r.oid AND concat(indexprs, indpred) ~ ':varattno 0 '))
+              UNION SELECT part FROM uses, LATERAL (
+                  SELECT CASE typtype WHEN 'd' THEN typbasetype ELSE typelem END FROM pg_type WHERE oid = type
+                  UNION ALL SELECT rngsubtype FROM pg_range g
+                    WHERE type IN (rngtypid, (to_jsonb(g) ->> 'rngmultitypid')::oid)
+                  UNION ALL SELECT atttypid FROM pg_type t JOIN pg_attribute ON attrelid = typrelid
+                    WHERE t.oid = type AND attnum > 0) parts (part)
+                WHERE part >= 16384)
+            SELECT array_agg(shape) AS shapes FROM (
+              SELECT e.oid || ' ' || enumlabel FROM uses JOIN pg_enum e ON enumtypid = type
+              UNION ALL SELECT type || ' ' || ARRAY(
+                  SELECT attname FROM pg_attribute WHERE attrelid = typrelid AND attnum > 0
+                  ORDER BY attnum)::text
+                FROM uses JOIN pg_type t ON t.oid = type WHERE typrelid <> 0) found (shape)) used
+          WHERE r.relkind = 'r' AND shapes IS NOT NULL\
+          """;
 
   /**
    * What a load demands of one table: a description, and a statement that finds a violation.

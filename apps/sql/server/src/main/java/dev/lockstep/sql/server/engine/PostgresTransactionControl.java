@@ -59,11 +59,6 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
   }
 
   @Override
-  public void planForValues() throws SQLException {
-    connection.runPrepared("SET LOCAL plan_cache_mode = force_custom_plan");
-  }
-
-  @Override
   public void position(Map<String, SequenceState> sequences) throws SQLException {
     PostgresCatalog.position(connection.jdbc(), sequences);
   }
@@ -86,13 +81,9 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
         });
     boolean hasRows = totals[0] <= bytesMax;
     RowChanges changes = hasRows ? readWritten() : new RowChanges();
-    PostgresLocks locks = new PostgresLocks(control.layout(), connection);
-    changes
-        .locks()
-        .addAll(
-            hasRows ? locks.ofReportedRows(changes, () -> {}) : locks.ofTables(writtenTables()));
+    Set<String> tables = hasRows ? changes.tables() : writtenTables();
     connection.runPrepared("DELETE FROM " + WRITTEN + "; SET LOCAL lockstep.recording = 'off'");
-    return new Recording(totals[1], changes, hasRows);
+    return new Recording(totals[1], changes, tables, hasRows);
   }
 
   private Set<String> writtenTables() throws SQLException {
@@ -184,20 +175,6 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
       }
     }
     throw new SQLException("the server does not send the parse tree of a statement", "58000");
-  }
-
-  private PostgresConstraints constraints(RowChanges changes) {
-    return new PostgresConstraints(control.layout(), changes);
-  }
-
-  @Override
-  public void apply(RowChanges changes) throws SQLException {
-    if (!changes.tables().isEmpty()) {
-      connection.run("SET LOCAL session_replication_role = replica");
-      write(changes, control.layout().tables());
-      connection.run("SET LOCAL session_replication_role = origin");
-      constraints(changes).lockParents(connection);
-    }
   }
 
   @Override

@@ -65,12 +65,14 @@ final class PostgresTrees {
   /**
    * Each type with each type of which it directly consists, and the relation whose rows it holds.
    */
-  static final String PARTS =
+  private static final String PARTS =
       """
-      SELECT t.oid, CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.typelem END, coalesce(e.typrelid, 0) AS relation
-        FROM pg_type t LEFT JOIN pg_type e ON e.oid = t.typelem WHERE t.typtype = 'd' OR t.typelem <> 0
-      UNION ALL SELECT rngtypid, rngsubtype, 0 FROM pg_range
-      UNION ALL SELECT (to_jsonb(r) ->> 'rngmultitypid')::oid, rngsubtype, 0 FROM pg_range r
+      SELECT t.oid, CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.typelem END, 0::oid AS relation
+        FROM pg_type t LEFT JOIN pg_type e ON e.oid = t.typelem
+        WHERE (t.typtype = 'd' OR t.typelem <> 0) AND coalesce(e.typrelid, 0) = 0
+      UNION ALL SELECT typarray, t.oid, c.oid FROM pg_class c JOIN pg_type t ON t.oid = reltype
+      UNION ALL SELECT rngtypid, rngsubtype, 0::oid FROM pg_range
+      UNION ALL SELECT (to_jsonb(r) ->> 'rngmultitypid')::oid, rngsubtype, 0::oid FROM pg_range r
       UNION ALL SELECT c.reltype, a.atttypid, c.oid FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid
         WHERE a.attnum > 0 AND c.reltype <> 0\
       """;

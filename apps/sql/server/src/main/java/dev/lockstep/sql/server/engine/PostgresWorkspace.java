@@ -57,17 +57,19 @@ public final class PostgresWorkspace {
   /**
    * What a statement has done.
    *
+   * @param tables the qualified names of those that it has written
    * @param notifications without their origin
    * @param statements see {@link PostgresSessionFunctions#EXECUTE_LATER}
    */
   public record Trace(
       RowChanges rows,
+      Set<String> tables,
       List<Notification> notifications,
       List<String> lockCalls,
       List<String> statements) {
     /** Of a statement that has not needed its session. */
-    public static Trace of(RowChanges rows) {
-      return new Trace(rows, List.of(), List.of(), List.of());
+    public static Trace of(RowChanges rows, Set<String> tables) {
+      return new Trace(rows, tables, List.of(), List.of(), List.of());
     }
   }
 
@@ -397,7 +399,7 @@ public final class PostgresWorkspace {
   }
 
   /**
-   * What was done since {@link #enter}, with the locks that go with its rows.
+   * What was done since {@link #enter}.
    *
    * @param ranCode whether a function or a trigger of the application may have run
    */
@@ -406,8 +408,9 @@ public final class PostgresWorkspace {
       PostgresCatalog.each(
           connection.jdbc(), LEAVE, row -> leave(row.getLong(1), row.getString(2)));
     }
+    RowChanges rows = new RowChanges();
     Trace trace =
-        new Trace(new RowChanges(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        new Trace(rows, rows.tables(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     for (Told each : told) {
       switch (each.kind) {
         case 'N' -> trace.notifications.add(new Notification(each.name, each.content, 0));
@@ -422,12 +425,7 @@ public final class PostgresWorkspace {
                 each.kind == '+' ? 1 : -1);
       }
     }
-    trace
-        .rows
-        .locks()
-        .addAll(
-            new PostgresLocks(control.layout(), connection)
-                .ofReportedRows(trace.rows, this::useFixedSettings));
+
     return trace;
   }
 
@@ -461,12 +459,11 @@ public final class PostgresWorkspace {
         each -> written.add(DatabaseSchema.name(each.getString(1), each.getString(2))));
     // An older snapshot may have other names, and then its statement fails.
     written.retainAll(control.layout().tables().keySet());
-    RowChanges changes = new RowChanges();
-    changes.locks().addAll(new PostgresLocks(control.layout(), connection).ofTables(written));
+
     return new Sum(
         Long.parseLong((String) row[0]),
         new TransactionControl.Recording(
-            new BigInteger((String) row[1]).longValue(), changes, false));
+            new BigInteger((String) row[1]).longValue(), new RowChanges(), written, false));
   }
 
   private void leave(long used, String path) throws SQLException {
@@ -484,12 +481,21 @@ public final class PostgresWorkspace {
     }
   }
 
-  /** The tables that its statements have used, as {@link RowLock}s name them. */
+  /** The {@linkplain PostgresWorkspaces#root roots} of the tables that its statements have used. */
   public Set<String> tables() throws SQLException {
+    return roots(TABLES);
+  }
+
+  /** The same for those that others cannot write until it ends. */
+  public Set<String> tablesClosedToWriters() throws SQLException {
+    return roots(TABLES + " AND l.mode IN ('ShareLock', 'ShareRowExclusiveLock', 'ExclusiveLock')");
+  }
+
+  private Set<String> roots(String query) throws SQLException {
     Set<String> tables = new TreeSet<>();
     PostgresCatalog.each(
         connection.jdbc(),
-        TABLES,
+        query,
         row ->
             tables.add(
                 control.layout().root(DatabaseSchema.name(row.getString(1), row.getString(2)))));

@@ -92,7 +92,7 @@ public final class PostgresWorkspaces {
     return hasUnstableChecks;
   }
 
-  /** The name by which {@link RowLock}s know a table. */
+  /** A table shares this name with all others that it inherits from or to. */
   public String root(String table) {
     return control.layout().root(table);
   }

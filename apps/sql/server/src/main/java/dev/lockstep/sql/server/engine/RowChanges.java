@@ -3,13 +3,11 @@ package dev.lockstep.sql.server.engine;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
-import dev.lockstep.services.command.Status;
 import dev.lockstep.sql.message.Rows;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,9 +28,6 @@ public final class RowChanges {
 
   private static final int BATCH_BYTES = 1 << 17;
 
-  /** Stands before locks. No count begins with it. */
-  private static final int WITH_LOCKS = 0xFF;
-
   /**
    * By table and encoded row: how many copies were added, or removed if negative. A row with the
    * count 0 was written without being changed, and still conflicts with other writers.
@@ -42,8 +37,6 @@ public final class RowChanges {
   private final Map<String, SequenceState> sequences = new TreeMap<>();
 
   private final Map<String, SequenceState> sequencesBefore = new TreeMap<>();
-
-  private final Set<RowLock> locks = new HashSet<>();
 
   /** Notes that copies of an encoded row were added to a table, or removed from it. */
   void count(String table, byte[] row, int copies) {
@@ -69,11 +62,6 @@ public final class RowChanges {
     return sequencesBefore;
   }
 
-  /** The locks that the step took beside those on the rows it wrote. May be changed. */
-  public Set<RowLock> locks() {
-    return locks;
-  }
-
   /** How many different versions of rows it holds. */
   public long size() {
     return counts.values().stream().mapToLong(Map::size).sum();
@@ -84,19 +72,15 @@ public final class RowChanges {
     return counts.keySet();
   }
 
-  /** The rows that were added (1), removed (-1) or rewritten unchanged (0), each copy once. */
-  List<Object[]> rows(TableInfo table, int sign) throws SQLException {
-    List<Object[]> rows = new ArrayList<>();
-    forEachBatch(table, sign, rows::addAll);
-    return rows;
-  }
-
   /** Takes some rows. */
   interface BatchReader {
     void read(List<Object[]> rows) throws SQLException;
   }
 
-  /** The same a few at a time, because decoded values take many times their bytes. */
+  /**
+   * The rows that were added (1), removed (-1) or rewritten unchanged (0), each copy once. They
+   * come a few at a time, because decoded values take many times their bytes.
+   */
   void forEachBatch(TableInfo table, int sign, BatchReader reader) throws SQLException {
     List<Object[]> rows = new ArrayList<>();
     long bytes = 0;
@@ -139,9 +123,7 @@ public final class RowChanges {
   /** The canonical bytes. */
   public byte[] encode() {
     ByteWriter out = new ByteWriter();
-    if (!locks.isEmpty()) {
-      RowLock.write(out.u8(WITH_LOCKS), locks);
-    }
+
     out.i32(counts.size());
     counts.forEach((table, rows) -> {
       out.text(table).i32(rows.size());
@@ -156,10 +138,7 @@ public final class RowChanges {
   public static RowChanges decode(byte[] bytes) throws RefusedException {
     RowChanges changes = new RowChanges();
     ByteReader in = new ByteReader(bytes);
-    if (bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) == WITH_LOCKS) {
-      in.u8();
-      RowLock.read(in, changes.locks);
-    }
+
     for (int tables = in.count(8); tables > 0; tables--) {
       String table = in.string(NAME_BYTES_MAX);
       for (int rows = in.count(ROW_OVERHEAD_BYTES); rows > 0; rows--) {
@@ -170,9 +149,5 @@ public final class RowChanges {
     changes.sequencesBefore.putAll(SequenceState.read(in));
     in.end();
     return changes;
-  }
-
-  static RefusedException malformed(String message) {
-    return new RefusedException(Status.MALFORMED, message + ".");
   }
 }

@@ -3,6 +3,7 @@ package dev.lockstep.sql.server.engine;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.services.command.Status;
 import java.math.BigInteger;
 import java.util.Map;
 import java.util.Objects;
@@ -129,7 +130,7 @@ public record SequenceState(
             in.string(RowChanges.NAME_BYTES_MAX),
             new SequenceState(in.i64(), in.flag(), in.i64(), in.i64(), in.i64(), in.flag()));
       } catch (IllegalArgumentException e) {
-        throw RowChanges.malformed(String.valueOf(e.getMessage()));
+        throw new RefusedException(Status.MALFORMED, e.getMessage() + ".");
       }
     }
     return sequences;

@@ -4,6 +4,7 @@ import dev.lockstep.sql.message.SqlParameter;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** What the SQL rules need of a transaction. One thread at a time. */
@@ -13,16 +14,13 @@ public interface TransactionControl {
    * What statements wrote.
    *
    * @param checksum of the rows, whatever their order
-   * @param changes with the locks that go with the rows
+   * @param tables the qualified names of those that were written
    * @param hasRows false if they exceed the limit
    */
-  record Recording(long checksum, RowChanges changes, boolean hasRows) {}
+  record Recording(long checksum, RowChanges changes, Set<String> tables, boolean hasRows) {}
 
   /** Sets the time and the seed of random numbers, until the next rollback to a savepoint. */
   void setContext(long timeMicros, long seed) throws SQLException;
-
-  /** Lets the engine plan each query for its values, in a transaction that is never repeated. */
-  void planForValues() throws SQLException;
 
   /** Moves sequences. All transactions see that at once, so callers take turns. */
   void position(Map<String, SequenceState> sequences) throws SQLException;
@@ -38,9 +36,6 @@ public interface TransactionControl {
 
   /** What PostgreSQL makes of a statement with parameters of these types. Nothing is executed. */
   Resolution resolve(String sql, List<SqlParameter> parameters) throws SQLException;
-
-  /** Writes the rows as they are, without triggers, cascades or defaults. */
-  void apply(RowChanges changes) throws SQLException;
 
   /** Applies a session's settings, or with none the fixed ones. */
   void useSettings(Map<String, String> settings) throws SQLException;

@@ -47,6 +47,17 @@ class JdbcDefaultsTest {
   }
 
   @Test
+  void transactionsAreReadCommittedUnlessTheUrlNamesALevel() throws Exception {
+    try (Connection plain = DriverManager.getConnection(URL);
+        Connection named =
+            DriverManager.getConnection(
+                URL + "?options=-c%20default_transaction_isolation=serializable")) {
+      assertThat(plain.getTransactionIsolation()).isEqualTo(Connection.TRANSACTION_READ_COMMITTED);
+      assertThat(named.getTransactionIsolation()).isEqualTo(Connection.TRANSACTION_SERIALIZABLE);
+    }
+  }
+
+  @Test
   void aRollbackUndoesTruncate() throws Exception {
     try (Connection connection = DriverManager.getConnection(URL);
         Statement statement = connection.createStatement()) {

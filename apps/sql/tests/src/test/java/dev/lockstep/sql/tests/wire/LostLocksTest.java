@@ -12,6 +12,7 @@ import dev.lockstep.testsupport.Await;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -122,6 +123,28 @@ class LostLocksTest {
     task.get();
   }
 
+  /** The front asks the engine for the types of a statement that is new to it. */
+  @Test
+  void aTransactionPreparesAStatementWhileADefinitionWaitsForIt() throws Exception {
+    run(one, "CREATE TABLE described (n int)");
+    run(one, "BEGIN; INSERT INTO described VALUES (1)");
+    FutureTask<Void> definition = waiting("ALTER TABLE described ADD m int");
+
+    try (PreparedStatement query = one.prepareStatement("SELECT n FROM described WHERE n = ?")) {
+      assertThat(query.getParameterMetaData().getParameterTypeName(1)).isEqualTo("int4");
+    }
+
+    run(one, "COMMIT");
+    definition.get();
+  }
+
+  @Test
+  void aQueryWithAutoCommitWaitsForADefinition() throws Exception {
+    run(one, "CREATE TABLE awaited (n int)");
+    run(one, "BEGIN; ALTER TABLE awaited ADD m int");
+    waitsForCommit("SELECT m FROM awaited");
+  }
+
   @Test
   void aTableLockWaitsForAWriterAndShowsItsRows() throws Exception {
     run(one, "CREATE TABLE period (total int)");
@@ -179,9 +202,7 @@ class LostLocksTest {
     run(
         one,
         "BEGIN; ALTER TABLE price ADD cents int DEFAULT 7; UPDATE price SET cents = 100 * euros");
-    assertThat(group.value("SELECT price::text FROM price"))
-        .as("a query waits for nobody")
-        .isEqualTo("(1,1)");
+
     waitsForCommit("INSERT INTO price (euros) VALUES (2)");
     assertThat(group.value("SELECT sum(cents) FROM price")).isEqualTo("107");
   }

@@ -357,6 +357,7 @@ class SessionFeaturesTest {
     try (Connection reader = group.front.connect();
         SqlSession export = group.cluster.client().openSession()) {
       SqlStatement count = SqlStatement.of("SELECT count(*) FROM scan");
+      export.setIsolation(Isolation.REPEATABLE_READ);
       export.setReadOnly(true);
       export.setAutoCommit(false);
       export.execute(count);

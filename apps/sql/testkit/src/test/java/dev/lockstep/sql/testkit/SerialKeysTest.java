@@ -1,0 +1,90 @@
+package dev.lockstep.sql.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.sql.client.SqlClient;
+import dev.lockstep.sql.client.SqlClientSettings;
+import dev.lockstep.sql.client.SqlSession;
+import dev.lockstep.sql.message.SqlStatement;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+
+/** A client reserves values ahead, and yet they rise as they do in PostgreSQL. */
+@Tag("integration")
+@EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
+class SerialKeysTest extends SharedDatabase {
+  /** After so many, the client has some values to spare. */
+  private static final int RUN = 600;
+
+  private SqlClient second;
+
+  @BeforeEach
+  void drawMany() throws SQLException {
+    second = cluster.newClient(SqlClientSettings.defaults());
+    run("drop table if exists t", "create table t (id serial primary key)");
+    session.executeBatch(
+        Collections.nCopies(RUN, SqlStatement.of("insert into t values (default)")));
+    assertThat(insert(session)).isEqualTo(RUN + 1);
+  }
+
+  @AfterEach
+  void closeSecond() {
+    second.close();
+  }
+
+  private static int insert(SqlSession in) throws SQLException {
+    return (Integer) SessionTest.value(in, "insert into t values (default) returning id");
+  }
+
+  private String position() throws SQLException {
+    return rows("select last_value from t_id_seq");
+  }
+
+  @Test
+  void aLoneClientOrdersNothingForMostValues() throws SQLException {
+    String reserved = position();
+
+    for (int id = RUN + 2; id < RUN + 10; id++) {
+      assertThat(insert(other)).isEqualTo(id);
+    }
+
+    assertThat(position()).isEqualTo(reserved);
+  }
+
+  @Test
+  void valuesRiseAcrossClients() throws SQLException {
+    SqlSession foreign = second.openSession();
+    List<Integer> ids = new ArrayList<>();
+
+    for (int i = 0; i < 4; i++) {
+      ids.add(insert(foreign));
+      ids.add(insert(session));
+    }
+
+    assertThat(ids).isSorted().doesNotHaveDuplicates();
+  }
+
+  @Test
+  void anotherClientsSetvalCountsAtOnce() throws SQLException {
+    for (boolean autoCommit : List.of(true, false)) {
+      int value = autoCommit ? 5_000 : 9_000;
+      SqlSession foreign = second.openSession();
+      foreign.setAutoCommit(autoCommit);
+
+      SessionTest.run(foreign, "select setval('t_id_seq', ?)", value);
+
+      assertThat(insert(session)).isEqualTo(value + 1);
+      foreign.close();
+      session.executeBatch(
+          Collections.nCopies(RUN, SqlStatement.of("insert into t values (default)")));
+      insert(session);
+    }
+  }
+}
