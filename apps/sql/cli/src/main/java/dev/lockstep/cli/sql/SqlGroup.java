@@ -15,7 +15,7 @@ import dev.lockstep.launch.ProcessSpec;
 import dev.lockstep.launch.ReplicaProcesses;
 import dev.lockstep.protocol.view.AccessRule;
 import dev.lockstep.sql.client.SqlClusterFile;
-import dev.lockstep.sql.server.SkippedCommands;
+import dev.lockstep.sql.server.commit.SkippedCommands;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.lockstep.cli.sql;
 
 import dev.lockstep.cli.CommandFailure;
-import dev.lockstep.sql.server.SkippedCommands;
+import dev.lockstep.sql.server.commit.SkippedCommands;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

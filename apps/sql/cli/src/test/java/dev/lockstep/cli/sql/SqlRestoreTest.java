@@ -3,7 +3,7 @@ package dev.lockstep.cli.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.Commands;
-import dev.lockstep.sql.server.SkippedCommands;
+import dev.lockstep.sql.server.commit.SkippedCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

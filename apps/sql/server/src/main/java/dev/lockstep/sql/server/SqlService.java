@@ -16,8 +16,24 @@ import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.server.checkpoint.Base;
+import dev.lockstep.sql.server.checkpoint.TrialLoads;
+import dev.lockstep.sql.server.checkpoint.Verification;
+import dev.lockstep.sql.server.commit.CommandNeeds;
+import dev.lockstep.sql.server.commit.LoadedCheckpoint;
+import dev.lockstep.sql.server.commit.OrderedCommands;
+import dev.lockstep.sql.server.commit.Outcomes;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
+import dev.lockstep.sql.server.migration.MigrationLoad;
+import dev.lockstep.sql.server.migration.MigrationRefused;
+import dev.lockstep.sql.server.state.Database;
+import dev.lockstep.sql.server.state.DatabaseBroken;
+import dev.lockstep.sql.server.state.Members;
+import dev.lockstep.sql.server.state.ReplicatedState;
+import dev.lockstep.sql.server.state.UnreproducibleException;
+import dev.lockstep.sql.server.transaction.SpeculationBudget;
+import dev.lockstep.sql.server.transaction.Workspaces;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -316,7 +332,7 @@ public final class SqlService
   }
 
   /** Lets it compare fingerprints with its peers and make trial loads. Call it before the start. */
-  void hostOn(ServiceHost host) {
+  public void hostOn(ServiceHost host) {
     keepIn(host::directory, TRIAL_BYTES_MIN);
     host.runInBackground(() -> {
       openTrials();

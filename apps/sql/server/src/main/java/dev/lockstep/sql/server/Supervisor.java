@@ -111,7 +111,7 @@ public final class Supervisor implements AutoCloseable {
   }
 
   /** Removes all that is in a folder. */
-  static void empty(Path folder) throws IOException {
+  public static void empty(Path folder) throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       List<Path> all = files.sorted(Comparator.reverseOrder()).toList();
       for (Path file : all) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.server.checkpoint.Bases;
+import dev.lockstep.sql.server.transaction.Workspaces;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

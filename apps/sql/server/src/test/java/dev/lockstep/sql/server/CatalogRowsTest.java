@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.server.engine.KnownCatalog;
+import dev.lockstep.sql.server.state.Database;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;

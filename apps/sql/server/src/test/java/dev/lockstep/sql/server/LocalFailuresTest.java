@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.Engine.FailureKind;
+import dev.lockstep.sql.server.state.Database;
+import dev.lockstep.sql.server.state.DatabaseBroken;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Optional;

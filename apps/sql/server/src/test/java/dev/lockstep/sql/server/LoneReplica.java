@@ -10,9 +10,12 @@ import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.StepResult;
+import dev.lockstep.sql.server.checkpoint.Verification;
+import dev.lockstep.sql.server.commit.Outcomes;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.PostgresServer;
+import dev.lockstep.sql.server.state.Definition;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,10 +28,10 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** One replica without a network, which is given the commands of a log. */
-final class LoneReplica implements AutoCloseable {
+public final class LoneReplica implements AutoCloseable {
 
   final Engine engine;
-  final SqlService service;
+  public final SqlService service;
   final LoneCommittee committee;
 
   /** Why it has stopped, if it has. */
@@ -64,7 +67,7 @@ final class LoneReplica implements AutoCloseable {
     committee = new LoneCommittee(service, this::order);
   }
 
-  static LoneReplica start(Path data, String... skipped) throws SQLException {
+  public static LoneReplica start(Path data, String... skipped) throws SQLException {
     return new LoneReplica(Scratch.engine(), data, Set.of(skipped));
   }
 
@@ -84,7 +87,7 @@ final class LoneReplica implements AutoCloseable {
   }
 
   /** Runs and commits each as a transaction; returns the last reply. */
-  SqlReply run(String... statements) throws RefusedException {
+  public SqlReply run(String... statements) throws RefusedException {
     SqlReply last = null;
     for (String sql : statements) {
       last = committee.run(sql);
@@ -97,7 +100,7 @@ final class LoneReplica implements AutoCloseable {
     return order(LoneCommittee.definitions(service, statements));
   }
 
-  String rows(String sql) throws RefusedException {
+  public String rows(String sql) throws RefusedException {
     StepResult result = ((SqlReply.Result) run(sql)).result().visible();
     assertThat(result.failureOrNull()).isNull();
     return Arrays.deepToString(((StepResult.Done) result).result().rowsOrNull().rows().toArray());
@@ -136,7 +139,7 @@ final class LoneReplica implements AutoCloseable {
   }
 
   /** Changes the database without the order. */
-  void alter(String sql) throws SQLException {
+  public void alter(String sql) throws SQLException {
     EngineTransaction transaction = engine.begin("", Engine.Patience.SHORT);
     transaction.execute(sql, List.of(), 0, SqlStatement.Keys.NONE);
     transaction.commit();

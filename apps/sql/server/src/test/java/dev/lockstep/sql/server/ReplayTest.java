@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.server.commit.SkippedCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

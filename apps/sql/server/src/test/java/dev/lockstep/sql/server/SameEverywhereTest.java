@@ -3,6 +3,7 @@ package dev.lockstep.sql.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.server.checkpoint.Dump;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import java.util.Set;

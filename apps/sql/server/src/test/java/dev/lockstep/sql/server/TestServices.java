@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.server.checkpoint.Verification;
 import dev.lockstep.sql.server.engine.Engine;
 import java.sql.SQLException;
 

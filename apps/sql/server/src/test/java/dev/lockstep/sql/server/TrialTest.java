@@ -6,6 +6,7 @@ import dev.lockstep.api.Snapshot;
 import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.server.commit.Publication;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import dev.lockstep.sql.reader.release6.message.Certificate;
 import dev.lockstep.sql.reader.release6.message.SqlCommand;
 import dev.lockstep.sql.reader.release6.message.SqlDigest;
 import dev.lockstep.sql.reader.release6.message.SqlVoucher;
-import dev.lockstep.sql.server.Verification.Checker;
+import dev.lockstep.sql.server.checkpoint.Verification.Checker;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

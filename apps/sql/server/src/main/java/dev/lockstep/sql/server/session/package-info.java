@@ -1,0 +1,2 @@
+/** The port at which clients send the statements of their transactions. */
+package dev.lockstep.sql.server.session;

@@ -1,0 +1,2 @@
+/** Analyzes and executes one statement, and describes its effect. */
+package dev.lockstep.sql.server.statement;

@@ -1,0 +1,36 @@
+package dev.lockstep.sql.server.checkpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class FingerprintsTest {
+  private final Fingerprints own = new Fingerprints();
+
+  private static byte[] executed(long position, long checksum) {
+    Fingerprints peer = new Fingerprints();
+    peer.onExecuted(position, checksum, true);
+    peer.onExecuted(position + 5, 0, false);
+    return peer.encode();
+  }
+
+  @Test
+  void oneLyingPeerRaisesNoAlarm() {
+    own.onExecuted(7, 1, false);
+    own.compare(List.of(executed(7, 2), executed(7, 1), new byte[] {1, 2, 3}), 1);
+    assertThat(own.differ()).isFalse();
+  }
+
+  @Test
+  void aDifferenceIsShownUntilAllTablesAreFoundEqual() {
+    own.onExecuted(7, 1, false);
+    own.compare(List.of(executed(7, 2), executed(7, 3)), 1);
+    own.onExecuted(8, 4, false);
+    own.compare(List.of(own.encode(), own.encode()), 1);
+    assertThat(own.differ()).isTrue();
+    own.onVerified(9, 5);
+    own.compare(List.of(own.encode(), own.encode()), 1);
+    assertThat(own.differ()).isFalse();
+  }
+}
