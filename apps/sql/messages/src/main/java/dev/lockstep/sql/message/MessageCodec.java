@@ -164,17 +164,15 @@ final class MessageCodec {
   // ---- results ------------------------------------------------------------------------------
 
   static void writeColumn(ByteWriter out, SqlColumn column) {
-    out.text(column.label()).text(column.name()).text(column.schema()).text(column.table());
-    out.i32(column.jdbcType()).text(column.typeName()).text(column.className());
-    out.i32(column.precision()).i32(column.scale()).i32(column.displaySize());
-    out.i32(column.nullable()).flag(column.autoIncrement()).flag(column.signed());
-    out.flag(column.caseSensitive());
+    out.text(column.label())
+        .i32(column.jdbcType())
+        .text(column.typeName())
+        .i32(column.precision())
+        .i32(column.scale());
   }
 
   static SqlColumn readColumn(ByteReader in) throws RefusedException {
-    return new SqlColumn(
-        name(in), name(in), name(in), name(in), in.i32(), name(in), name(in), in.i32(), in.i32(),
-        in.i32(), in.i32(), in.flag(), in.flag(), in.flag());
+    return new SqlColumn(name(in), in.i32(), name(in), in.i32(), in.i32());
   }
 
   static void writeRows(ByteWriter out, SqlRows rows) {
@@ -190,7 +188,7 @@ final class MessageCodec {
   }
 
   static SqlRows readRows(ByteReader in) throws RefusedException {
-    List<SqlColumn> columns = readList(in, 44, MessageCodec::readColumn);
+    List<SqlColumn> columns = readList(in, 20, MessageCodec::readColumn);
     if (columns.isEmpty()) {
       throw ValueCodec.malformed("Rows have no columns");
     }
@@ -306,27 +304,11 @@ final class MessageCodec {
     if (description.columnsOrNull() != null) {
       writeList(out, description.columnsOrNull(), MessageCodec::writeColumn);
     }
-    writeList(
-        out,
-        description.parameters(),
-        (to, parameter) ->
-            to.i32(parameter.jdbcType())
-                .text(parameter.typeName())
-                .text(parameter.className())
-                .i32(parameter.precision())
-                .i32(parameter.scale())
-                .i32(parameter.nullable()));
+    writeList(out, description.parameters(), ByteWriter::text);
   }
 
   private static SqlDescription readDescription(ByteReader in) throws RefusedException {
-    List<SqlColumn> columns = in.flag() ? readList(in, 44, MessageCodec::readColumn) : null;
-    return new SqlDescription(
-        columns,
-        readList(
-            in,
-            24,
-            from ->
-                new SqlDescription.Parameter(
-                    from.i32(), name(from), name(from), from.i32(), from.i32(), from.i32())));
+    List<SqlColumn> columns = in.flag() ? readList(in, 20, MessageCodec::readColumn) : null;
+    return new SqlDescription(columns, readList(in, 4, MessageCodec::name));
   }
 }

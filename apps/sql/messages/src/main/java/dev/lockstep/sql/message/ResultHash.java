@@ -6,7 +6,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * What of results must be the same on all replicas, as a hash. Rows are hashed in their order where
@@ -46,21 +45,7 @@ public final class ResultHash {
     } else if (result instanceof StepResult.Batch batch) {
       digest.update((byte) 3);
       batch.results().forEach(each -> digest.update(of(each)));
-    } else if (result instanceof StepResult.Described described) {
-      // The rest may date from before a definition of the same transaction.
-      ByteWriter out = new ByteWriter().u8(4).flag(described.description().columnsOrNull() != null);
-      MessageCodec.writeList(
-          out,
-          Objects.requireNonNullElse(described.description().columnsOrNull(), List.of()),
-          (to, column) ->
-              to.text(column.label())
-                  .i32(column.jdbcType())
-                  .text(column.typeName())
-                  .i32(column.precision())
-                  .i32(column.scale()));
-      MessageCodec.writeList(
-          out, described.description().parameters(), (to, each) -> to.text(each.typeName()));
-      digest.update(out.toByteArray());
+
     } else {
       digest.update((byte) 2);
       ByteWriter out = new ByteWriter();
@@ -89,10 +74,7 @@ public final class ResultHash {
 
   private static void add(MessageDigest digest, SqlRows rows, Ordering ordering) {
     ByteWriter head = new ByteWriter();
-    MessageCodec.writeList(
-        head,
-        rows.columns(),
-        (out, column) -> out.text(column.label()).i32(column.jdbcType()).text(column.typeName()));
+    MessageCodec.writeList(head, rows.columns(), MessageCodec::writeColumn);
     head.i32(rows.rows().size()).flag(ordering.total());
     MessageCodec.writeList(head, ordering.keys(), ByteWriter::i32);
     digest.update(head.toByteArray());

@@ -92,9 +92,7 @@ class MessagesTest {
                         new StepResult.Done(SqlResult.ofCount(1), Ordering.NONE),
                         new StepResult.Failed("23505", "twice")))),
             new SqlReply.Result(
-                new StepResult.Described(
-                    new SqlDescription(
-                        null, List.of(new SqlDescription.Parameter(4, "INTEGER", "x", 1, 2, 3))))),
+                new StepResult.Described(new SqlDescription(null, List.of("int4")))),
             new SqlReply.Reserved(6, 7, 8),
             new SqlReply.Result(
                 new StepResult.Wrote(new StepResult.Failed("23505", "twice"), new byte[3])),

@@ -149,8 +149,8 @@ class MigrationTest {
       byte[] step = StepBytes.of(new SqlStep.Execute(SqlStatement.of(sql), List.of()));
       byte[] reply =
           order(ByteBuffer.allocate(head.length + step.length).put(head).put(step).array());
-      reply[0] = SqlCommand.FORMAT;
-      assertDone(sql, SqlReply.decode(reply));
+      // After the format come the kinds of the reply and of its result.
+      assertThat(Arrays.copyOfRange(reply, 1, 3)).as("%s is done", sql).containsExactly(4, 0);
     }
   }
 
@@ -267,7 +267,11 @@ class MigrationTest {
   private String rows(String sql) throws SQLException {
     EngineTransaction transaction = engine.begin("", Engine.Patience.SHORT);
     try {
-      transaction.control().setContext(0, 0);
+      transaction.execute(
+          "SET LOCAL lockstep.time = 'epoch'; SET LOCAL lockstep.seed = '0'",
+          List.of(),
+          0,
+          SqlStatement.Keys.NONE);
       return Arrays.deepToString(
           transaction
               .execute(sql, List.of(), 0, SqlStatement.Keys.NONE)

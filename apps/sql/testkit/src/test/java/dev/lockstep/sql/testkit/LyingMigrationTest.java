@@ -1,6 +1,7 @@
 package dev.lockstep.sql.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
@@ -77,7 +78,12 @@ class LyingMigrationTest {
             return lie.apply(answer);
           });
       try {
-        // At JDBC's default level, the transaction is begun anew without the liar.
+        // It ends with the committee that ran its definition. The next one has no liar.
+        assertThatThrownBy(() -> run(session, copy))
+            .isInstanceOfSatisfying(
+                SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("40001"));
+        session.rollback();
+        run(session, definition);
         assertThat(run(session, copy).updateCount()).isEqualTo(2);
         session.commit();
       } finally {

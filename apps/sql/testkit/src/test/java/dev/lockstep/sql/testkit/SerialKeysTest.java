@@ -59,6 +59,30 @@ class SerialKeysTest extends SharedDatabase {
   }
 
   @Test
+  void aDefaultMayDrawThroughAFunction() throws SQLException {
+    run(
+        "create function code() returns bigint language plpgsql as $$ begin return nextval('t_id_seq'); end $$",
+        "create table coded (n int, code bigint default code())",
+        "insert into coded (n) values (1)",
+        "insert into coded (n) values (2)");
+
+    assertThat(rows("select count(distinct code) from coded where code > ?", RUN + 1))
+        .isEqualTo("2");
+    assertThat(rows("select max(code) < ? from coded", insert(session))).isEqualTo("true");
+  }
+
+  @Test
+  void aTriggerMayDrawForAChangeWithinAQuery() throws SQLException {
+    run(
+        "create table stamped (n int, code bigint)",
+        "create function stamp() returns trigger language plpgsql as $$ begin new.code = nextval('t_id_seq'); return new; end $$",
+        "create trigger stamp before insert on stamped for each row execute function stamp()",
+        "with made as (insert into stamped (n) values (1) returning n) select n from made");
+
+    assertThat(rows("select code < ? from stamped", insert(session))).isEqualTo("true");
+  }
+
+  @Test
   void valuesRiseAcrossClients() throws SQLException {
     SqlSession foreign = second.openSession();
     List<Integer> ids = new ArrayList<>();

@@ -64,8 +64,7 @@ final class Prepared {
           && marker++ < description.parameters().size()
           && declared.get(sql.parameter(at)) == null) {
         expected.putIfAbsent(
-            sql.parameter(at),
-            Optional.of(catalog.type(description.parameters().get(marker - 1).typeName())));
+            sql.parameter(at), Optional.of(catalog.type(description.parameters().get(marker - 1))));
       }
     }
     List<PgType> types = new ArrayList<>();
@@ -95,8 +94,7 @@ final class Prepared {
         places.forEach(
             at -> markers.put(at, at == use ? "?" : cast("NULL", declared.get(parameter)))));
     try {
-      return Optional.of(
-          catalog.type(catalog.describe(sql.forGroup(markers)).parameters().get(0).typeName()));
+      return Optional.of(catalog.type(catalog.describe(sql.forGroup(markers)).parameters().get(0)));
     } catch (SQLException e) {
       if (Errors.state(e).matches("(0A|22|42).*")) {
         // If the statement is really wrong, its execution says so.

@@ -3,8 +3,8 @@ package dev.lockstep.sql.server.commit;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.Engine;
-import dev.lockstep.sql.server.engine.OuterTransaction;
 import dev.lockstep.sql.server.engine.PostgresApplier;
+import dev.lockstep.sql.server.engine.PostgresOuterTransaction;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import dev.lockstep.sql.server.engine.RowChanges;
 import dev.lockstep.sql.server.state.Database;
@@ -57,7 +57,7 @@ record Script(Database database, List<StatementEffect> effects, PostgresApplier.
     ReplicatedState state = database.state();
     int definitions = state.definitions().size();
     Sequences sequences = state.sequences.copy();
-    OuterTransaction outer = database.engine().control().beginOuter(lockMillis);
+    PostgresOuterTransaction outer = database.engine().control().beginOuter(lockMillis);
     boolean isCommitted = false;
     try {
       if (!executeAll(lockMillis)) {

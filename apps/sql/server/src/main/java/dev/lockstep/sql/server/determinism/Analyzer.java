@@ -162,7 +162,7 @@ public final class Analyzer {
     if (given.length() > Grammar.SQL_CHARACTERS_MAX) {
       throw new RefusedSql("54000", "the statement is longer than a million characters");
     }
-    List<Token> all = Lexer.lenient(given);
+    List<Token> all = Lexer.tokens(given);
     if (Grammar.says(all, "BEGIN", "ATOMIC") && all.get(0).is("CREATE")) {
       throw new RefusedSql(
           "0A000", "BEGIN ATOMIC is not supported; write the function's body as AS $$ ... $$");
@@ -200,7 +200,7 @@ public final class Analyzer {
     StatementPolicy.Kind kind =
         setsConstraints ? StatementPolicy.Kind.CHANGE : Grammar.kind(given.list());
     if (kind == StatementPolicy.Kind.DEFINE || setsConstraints) {
-      Plan plan = new Plan(kind, given.sql(), List.of(), Plan.Order.NONE, List.of(), true, false);
+      Plan plan = new Plan(kind, given.sql(), List.of(), Plan.Order.NONE, List.of(), true);
       return new Analysis(plan, plan, Analysis.Mode.DIRECT, Set.of(), false, null, null, null);
     }
     Scan scan = new Scan(given, names, inSchema);
@@ -306,8 +306,13 @@ public final class Analyzer {
             order,
             Extent.isLimited(tokens.sql(), tokens.list(), inSchema, source));
     Scan scan = new Scan(tokens, names, inSchema);
-    Plan numbered =
-        traits.contains(Trait.DRAWS) ? numbered(tokens, scan, write, inSchema, plain) : plain;
+    Plan numbered = plain;
+    if (traits.contains(Trait.DRAWS)) {
+      numbered =
+          traits.contains(Trait.DRAWS_IN_CODE) || !scan.routines.stream().allMatch(names::isView)
+              ? null
+              : numbering.numbered(tokens, scan, inSchema, plain);
+    }
     boolean listed = write != null && write.writesListedRows() && !traits.contains(Trait.ROWS);
     Set<Trait> trouble = EnumSet.complementOf(EnumSet.copyOf(HARMLESS));
     trouble.retainAll(traits);
@@ -353,23 +358,6 @@ public final class Analyzer {
             : null,
         columns == null ? null : columns.stream().map(SqlColumn::label).toList(),
         !compared ? Shape.of(tokens) : null);
-  }
-
-  private @Nullable Plan numbered(
-      Tokens tokens, Scan scan, @Nullable SingleWrite write, String inSchema, Plan plain) {
-    boolean hidden =
-        scan.routines.stream().anyMatch(name -> !names.isView(name))
-            || (write != null
-                && code.ofWrite(write.table.qualified(), true).traits.contains(Trait.DRAWS))
-            || (write != null
-                && schema.expressions().stream()
-                    .anyMatch(each ->
-                        each.onUpdate()
-                            && write.uses(each)
-                            && code.of(each).traits.contains(Trait.DRAWS)));
-    return hidden || (!scan.routines.isEmpty() && code.of(scan).traits.contains(Trait.DRAWS))
-        ? null
-        : numbering.numbered(tokens, scan, inSchema, plain);
   }
 
   /** Whether a condition may fail on a row that one plan looks at and another skips. */

@@ -5,9 +5,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Looks at everything that a statement writes to, wherever in it that stands. Only a count is
- * compared of a change, so a value that each engine chose by itself would make all databases differ
- * unnoticed. Hence what is not understood is refused.
+ * Looks at everything that a statement writes to, wherever in it that stands, and refuses to count
+ * its draws where that is not understood.
  */
 public final class Changes {
   private final List<Token> tokens;
@@ -55,7 +54,7 @@ public final class Changes {
       refuseIfThere(tokens.subList(Math.min(name, target.next()), target.next()));
       return;
     }
-    List<TableInfo.Column> chosen = Inserts.chosen(table, schema);
+    List<TableInfo.Column> chosen = Inserts.chosen(table);
     if (chosen.isEmpty()) {
       return;
     }

@@ -34,7 +34,7 @@ public final class Definitions {
    * made empty.
    */
   public static String withoutRows(String sql) throws RefusedSql {
-    List<Token> tokens = Lexer.lenient(sql);
+    List<Token> tokens = Lexer.tokens(sql);
     if (queryAt(tokens) == tokens.size()) {
       return sql;
     }

@@ -46,8 +46,7 @@ record EngineStatements(DefinitionRules definitions, StoredCode code) {
   private static Analysis recorded(String sql, Set<Trait> traits) {
     traits.add(Trait.SESSION);
     Plan plan =
-        new Plan(
-            StatementPolicy.Kind.CHANGE, sql, List.of(), Plan.Order.NONE, List.of(), false, false);
+        new Plan(StatementPolicy.Kind.CHANGE, sql, List.of(), Plan.Order.NONE, List.of(), false);
     return new Analysis(
         plan, null, Analysis.Mode.RECORDED, Set.copyOf(traits), false, null, null, null);
   }

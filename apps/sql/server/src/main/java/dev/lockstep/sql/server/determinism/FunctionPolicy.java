@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server.determinism;
 
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -28,8 +27,7 @@ public record FunctionPolicy(Action action, String advice) {
     RANDOM,
     /** A random UUID takes its place, where it is evaluated once. */
     UUID,
-    /** A reserved value of the sequence takes its place, where it is evaluated once. */
-    NEXT_VALUE,
+
     /** It is refused. */
     REFUSE
   }
@@ -69,58 +67,34 @@ public record FunctionPolicy(Action action, String advice) {
 
     called(Action.RANDOM, "", "RANDOM", "RAND");
     called(Action.UUID, "", "GEN_RANDOM_UUID", "RANDOM_UUID", "UUID", "NEWID", "UUID_GENERATE_V4");
-    called(Action.NEXT_VALUE, "", "NEXTVAL");
 
     String clock = "take CURRENT_TIMESTAMP, which is the transaction's time";
-    called(Action.REFUSE, clock, "CLOCK_TIMESTAMP", "TIMEOFDAY", "UNIX_TIMESTAMP");
+    called(Action.REFUSE, clock, "CLOCK_TIMESTAMP", "TIMEOFDAY");
     called(Action.REFUSE, "sleep in the application", "PG_SLEEP", "PG_SLEEP_FOR", "PG_SLEEP_UNTIL");
     String chance = "draw random values in the application and pass them as parameters";
     called(
         Action.REFUSE,
         chance,
         "SETSEED",
-        "SECURE_RAND",
         "GEN_RANDOM_BYTES",
         "GEN_SALT",
         "RANDOM_NORMAL",
         "UUID_GENERATE_V1",
         "UUID_GENERATE_V1MC",
         "UUIDV7");
-    String keys = "ask for the generated keys when you insert";
-    called(
-        Action.REFUSE,
-        keys,
-        "LASTVAL",
-        "CURRVAL",
-        "SETVAL",
-        "IDENTITY",
-        "SCOPE_IDENTITY",
-        "LAST_INSERT_ID",
-        "LASTVAL");
     String own = "it tells something of one replica only; look there with the database's own tools";
     called(
         Action.REFUSE,
         own,
-        "SESSION_ID",
         "TXID_CURRENT",
         "TXID_CURRENT_SNAPSHOT",
         "TXID_CURRENT_IF_ASSIGNED",
-        "TRANSACTION_ID",
         "INET_CLIENT_ADDR",
         "INET_CLIENT_PORT",
         "INET_SERVER_ADDR",
         "INET_SERVER_PORT",
-        "MEMORY_USED",
-        "MEMORY_FREE",
-        "DATABASE_PATH",
-        "DISK_SPACE_USED",
-        "ESTIMATED_ENVELOPE",
-        "CANCEL_SESSION",
         "CURRENT_SETTING",
         "SET_CONFIG",
-        "LOCK_TIMEOUT",
-        "LOCK_MODE",
-        "ABORT_SESSION",
         "CURRENT_QUERY",
         "QUERY_TO_XML",
         "DATABASE_TO_XML",
@@ -129,20 +103,8 @@ public record FunctionPolicy(Action action, String advice) {
         "QUERY_TO_XMLSCHEMA",
         "QUERY_TO_XML_AND_XMLSCHEMA",
         "TS_STAT",
-        "TS_REWRITE",
-        "ROWNUM");
-    word(
-        Action.REFUSE,
-        own,
-        "CTID",
-        "XMIN",
-        "XMAX",
-        "CMIN",
-        "CMAX",
-        "TABLEOID",
-        "TABLESAMPLE",
-        "_ROWID_",
-        "ROWNUM");
+        "TS_REWRITE");
+    word(Action.REFUSE, own, "CTID", "XMIN", "XMAX", "CMIN", "CMAX", "TABLEOID", "TABLESAMPLE");
     String outside = "replicas reach nothing but their own database";
     called(
         Action.REFUSE,
@@ -150,11 +112,6 @@ public record FunctionPolicy(Action action, String advice) {
         "DBLINK",
         "DBLINK_CONNECT",
         "DBLINK_EXEC",
-        "FILE_READ",
-        "FILE_WRITE",
-        "CSVREAD",
-        "CSVWRITE",
-        "LINK_SCHEMA",
         "LO_IMPORT",
         "LO_EXPORT",
         "LO_CREATE",
@@ -164,33 +121,9 @@ public record FunctionPolicy(Action action, String advice) {
         "LO_UNLINK",
         "LO_OPEN",
         "LOWRITE");
-
-    called(Action.REFUSE, "a short value may become a very long one; unpack it yourself", "EXPAND");
   }
 
-  /**
-   * What is done with a word.
-   *
-   * @param isCalled whether a parenthesis follows
-   * @return null if it is passed on
-   */
-  static FunctionPolicy ofOrNull(String name, boolean isCalled) {
-    String upper = name.toUpperCase(Locale.ROOT);
-    FunctionPolicy known = isCalled ? CALLED.get(upper) : WORDS.get(upper);
-    boolean local =
-        isCalled
-            && known == null
-            && (upper.startsWith("PG_") || upper.startsWith("LO_"))
-            && !upper.equals("PG_TYPEOF");
-    return local
-        ? new FunctionPolicy(
-            Action.REFUSE,
-            "functions of the system tell something of one replica only; look there with the"
-                + " database's own tools")
-        : known;
-  }
-
-  /** The functions that are written with parentheses, by name: for tests and documents. */
+  /** The functions that are written with parentheses, by name. */
   public static Map<String, FunctionPolicy> called() {
     return Map.copyOf(CALLED);
   }

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Gives an INSERT the values that the engine would choose by itself: of identity columns, and of
- * defaults such as CURRENT_TIMESTAMP.
+ * Gives an INSERT the values that the engine would draw by itself, for identity columns and
+ * defaults.
  */
 public final class Inserts {
   private Inserts() {}
@@ -24,7 +24,6 @@ public final class Inserts {
   /** What is added to an INSERT, and where. */
   public static final class Completion {
     private final String schema;
-    private final String table;
 
     /** What is written in front of a token; names of columns or texts. */
     private final Map<Integer, List<Addition>> additions = new HashMap<>();
@@ -37,9 +36,8 @@ public final class Inserts {
 
     private boolean overridesGivenValue;
 
-    private Completion(String schema, String table) {
+    private Completion(String schema) {
       this.schema = schema;
-      this.table = table;
     }
 
     private record Addition(String textOrNull, TableInfo.Column valueOrNull) {}
@@ -92,42 +90,13 @@ public final class Inserts {
 
     private void write(TableInfo.Column column, Rewriter rewriter, Expressions expressions)
         throws RefusedSql {
-      if (column.identity()) {
-        rewriter.reserve(IdSource.identity(schema, table, column.name()));
-      } else {
-        expressions.write(rewriter, column.defaultOrNull(), schema);
-      }
+      expressions.write(rewriter, column.defaultOrNull(), schema);
     }
   }
 
-  /** The columns for which the engine would choose a value that may differ. */
-  static List<TableInfo.Column> chosen(TableInfo table, String schema) throws RefusedSql {
-    List<TableInfo.Column> chosen = new ArrayList<>();
-    for (TableInfo.Column column : table.columns()) {
-      if (isChosen(column, schema)) {
-        chosen.add(column);
-      }
-    }
-    return chosen;
-  }
-
-  /** Whether the engine would choose a value for the column that may differ. */
-  private static boolean isChosen(TableInfo.Column column, String schema) throws RefusedSql {
-    if (column.computed()) {
-      return false;
-    }
-    return column.identity()
-        || column.defaultOrNull() != null
-            && isVolatile(Lexer.tokens(column.defaultOrNull()), schema);
-  }
-
-  static boolean isVolatile(List<Token> tokens, String schema) throws RefusedSql {
-    for (int i = 0; i < tokens.size(); i++) {
-      if (Rewriter.findOrNull(tokens, i, schema) != null) {
-        return true;
-      }
-    }
-    return false;
+  /** The columns that draw, of a table as {@link Numbering} shows it. */
+  static List<TableInfo.Column> chosen(TableInfo table) {
+    return table.stored().stream().filter(column -> column.defaultOrNull() != null).toList();
   }
 
   /**
@@ -188,7 +157,7 @@ public final class Inserts {
     if (table == null) {
       return null;
     }
-    List<TableInfo.Column> chosen = chosen(table, schema);
+    List<TableInfo.Column> chosen = chosen(table);
     if (chosen.isEmpty()) {
       return null;
     }
@@ -196,7 +165,7 @@ public final class Inserts {
     if (at < tokens.size() && tokens.get(at).is("AS")) {
       at += 2;
     }
-    Completion completion = new Completion(table.schema(), table.name());
+    Completion completion = new Completion(table.schema());
     List<TableInfo.Column> missing = new ArrayList<>();
     List<String> names = new ArrayList<>();
     boolean named =

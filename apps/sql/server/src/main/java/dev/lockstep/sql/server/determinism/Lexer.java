@@ -13,10 +13,8 @@ public final class Lexer {
   private int at;
   private int depth;
 
-  private final boolean lenient;
+  private Lexer(String sql) {
 
-  private Lexer(String sql, boolean lenient) {
-    this.lenient = lenient;
     this.sql = sql;
   }
 
@@ -26,14 +24,7 @@ public final class Lexer {
    * @throws RefusedSql if a string, a name, a comment or a parenthesis does not end
    */
   public static List<Token> tokens(String sql) throws RefusedSql {
-    Lexer lexer = new Lexer(sql, false);
-    lexer.run();
-    return lexer.tokens;
-  }
-
-  /** As {@link #tokens}, but takes nested arrays and the {@code $1} of function bodies. */
-  static List<Token> lenient(String sql) throws RefusedSql {
-    Lexer lexer = new Lexer(sql, true);
+    Lexer lexer = new Lexer(sql);
     lexer.run();
     return lexer.tokens;
   }
@@ -60,10 +51,10 @@ public final class Lexer {
       } else if (c == '"') {
         skipQuoted('"', false);
         add(Token.Kind.QUOTED_NAME, begin);
-      } else if (c == '`' || c == '[' && !lenient && isBracketName()) {
+      } else if (c == '`') {
         throw new RefusedSql(
             "42601", "names are quoted with \" in a replicated database, not with " + c);
-      } else if (c == '$' && lenient && dollarTag() == null) {
+      } else if (c == '$' && dollarTag() == null) {
         symbol(c, begin);
       } else if (c == '$') {
         skipDollarQuoted();
@@ -88,7 +79,7 @@ public final class Lexer {
   private static RefusedSql unclear(String text) {
     return new RefusedSql(
         "42601",
-        "engines do not agree on how to read "
+        "it is unclear how to read "
             + text
             + " here; put names into double quotes, pass texts as parameters, and begin comments with --");
   }
@@ -115,17 +106,6 @@ public final class Lexer {
 
   private void add(Token.Kind kind, int begin) {
     tokens.add(new Token(kind, sql.substring(begin, at), begin, at, depth));
-  }
-
-  /** A bracket after a name or a value is an index. */
-  private boolean isBracketName() {
-    if (tokens.isEmpty()) {
-      return true;
-    }
-    Token last = tokens.get(tokens.size() - 1);
-    boolean indexed =
-        last.isName() && !last.is("SELECT") || last.isSymbol(")") || last.isSymbol("]");
-    return !indexed;
   }
 
   private void word(int begin) throws RefusedSql {
@@ -198,9 +178,7 @@ public final class Lexer {
 
   private void skipDollarQuoted() throws RefusedSql {
     String tag = dollarTag();
-    if (tag == null) {
-      throw unclear("$");
-    }
+
     int end = sql.indexOf(tag, at + tag.length());
     if (end < 0) {
       throw new RefusedSql("42601", "a string does not end");

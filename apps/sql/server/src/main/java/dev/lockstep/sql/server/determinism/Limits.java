@@ -23,7 +23,7 @@ final class Limits {
   private static final Pattern UNSORTABLE =
       Pattern.compile("_?(json|xml|point|line|lseg|box|path|polygon|circle|xid|cid|void)");
 
-  private static final String[] COMBINATIONS = {"UNION", "INTERSECT", "EXCEPT", "MINUS"};
+  private static final String[] COMBINATIONS = {"UNION", "INTERSECT", "EXCEPT"};
 
   private final Tokens tokens;
   private final String schema;
@@ -54,8 +54,7 @@ final class Limits {
     }
     return tokens.is(at, "LIMIT", "OFFSET")
         || (tokens.is(at, "FETCH") && tokens.is(at + 1, "FIRST", "NEXT"))
-        || (tokens.is(at, "DISTINCT") && tokens.is(at + 1, "ON"))
-        || (tokens.is(at, "TOP") && (tokens.isConstant(at + 1) || tokens.is(at + 1, "(")));
+        || (tokens.is(at, "DISTINCT") && tokens.is(at + 1, "ON"));
   }
 
   static Result complete(Tokens tokens, String schema, Names names, Analyzer.Source source)
@@ -141,8 +140,7 @@ final class Limits {
     boolean plain =
         from < end
             && tokens.find(select, from, depth, "DISTINCT", "(") == from
-            && tokens.find(
-                    from, end, depth, "GROUP", "HAVING", "UNION", "INTERSECT", "EXCEPT", "MINUS")
+            && tokens.find(from, end, depth, "GROUP", "HAVING", "UNION", "INTERSECT", "EXCEPT")
                 == end;
     if (table == null || !plain) {
       return List.of();

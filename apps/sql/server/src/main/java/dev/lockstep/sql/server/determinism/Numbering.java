@@ -36,7 +36,7 @@ final class Numbering implements KnownTables {
     this.names = names;
     this.sequences = sequences;
     schema.expressions().stream()
-        .filter(each -> !each.onUpdate() && code.of(each).traits.contains(Trait.DRAWS))
+        .filter(each -> code.of(each).traits.contains(Trait.DRAWS))
         .forEach(each -> drawing.put(List.of(each.table(), each.column()), each));
   }
 
@@ -50,19 +50,23 @@ final class Numbering implements KnownTables {
     List<TableInfo.Column> columns = new ArrayList<>();
     for (TableInfo.Column column : table.columns()) {
       DatabaseSchema.Expression draws = drawing.get(List.of(table.qualified(), column.name()));
-      boolean plain = draws != null && draws.sequence() != null;
-      String expression = draws == null || plain ? null : draws.sql();
       columns.add(
           new TableInfo.Column(
               column.name(),
               column.typeName(),
-              expression,
-              plain,
+              draws == null ? null : textOf(draws),
+              false,
               column.generatedAlways(),
-              column.computed(),
-              column.nullable()));
+              column.computed()));
     }
     return new TableInfo(table.schema(), name, columns, table.primaryKey());
+  }
+
+  /** An identity has no text of its own. */
+  private static String textOf(DatabaseSchema.Expression draws) {
+    return draws.sequence() == null
+        ? draws.sql()
+        : "nextval('" + draws.sequence().replace("'", "''") + "')";
   }
 
   /** The sequence whose next value a column takes by default; null if it has none. */
@@ -78,14 +82,7 @@ final class Numbering implements KnownTables {
     tokens.list().stream()
         .filter(token -> token.kind() == Token.Kind.PARAMETER)
         .forEach(token -> rewriter.countGiven());
-    return new Plan(
-        kind,
-        tokens.sql(),
-        rewriter.sources(),
-        order,
-        List.of(),
-        limited,
-        Grammar.says(tokens.list(), "DO", "NOTHING"));
+    return new Plan(kind, tokens.sql(), rewriter.sources(), order, List.of(), limited);
   }
 
   /** The plan with parameters for all that it draws; null if their number is not known. */
@@ -98,15 +95,7 @@ final class Numbering implements KnownTables {
       }
       Changes.check(tokens.list(), completion, schema, this);
       Rewriter rewriter = rewrite(tokens, scan, completion);
-      List<String> ids = new ArrayList<>();
-      for (String id : rewriter.ids()) {
-        IdSource column = IdSource.parseOrNull(id);
-        ids.add(
-            column == null
-                ? id
-                : sequenceOf(
-                    DatabaseSchema.name(column.schema(), column.name()), column.columnOrNull()));
-      }
+      List<String> ids = rewriter.ids();
       boolean known =
           ids.isEmpty() || (!scan.traits.contains(Trait.ROWS) && scan.routines.isEmpty());
       return known && scan.draws.stream().allMatch(draw -> isEvaluatedOnce(tokens, draw))
@@ -116,8 +105,7 @@ final class Numbering implements KnownTables {
               rewriter.sources(),
               plain.order(),
               ids,
-              plain.limited(),
-              plain.skips())
+              plain.limited())
           : null;
     } catch (RefusedSql e) {
       return null;
@@ -148,8 +136,7 @@ final class Numbering implements KnownTables {
         numbered.ids().stream().collect(Collectors.groupingBy(id -> id, Collectors.counting()));
     boolean conditional =
         !scan.draws.isEmpty()
-            && tokens.has(
-                "CASE", "COALESCE", "NULLIF", "WHERE", "LIMIT", "AND", "OR", "IFNULL", "NVL");
+            && tokens.has("CASE", "COALESCE", "NULLIF", "WHERE", "LIMIT", "AND", "OR");
     return !conditional
         && !tokens.has("OVERRIDING")
         && counts.values().stream().allMatch(count -> count == rows);

@@ -54,7 +54,7 @@ public final class Orders {
    */
   static Select parsed(String sql) throws RefusedSql {
     if (sql.length() > PARSED_CHARACTERS_MAX
-        || Complexity.depth(Lexer.lenient(sql)) > PARSED_DEPTH_MAX) {
+        || Complexity.depth(Lexer.tokens(sql)) > PARSED_DEPTH_MAX) {
       return null;
     }
     try {

@@ -15,7 +15,6 @@ import java.util.List;
  * @param order of its rows
  * @param ids sequences and identity columns that it draws from, in the order of their values
  * @param limited whether what it takes is in proportion to what is stored, see {@link Extent}
- * @param skips whether it leaves out rows that are there, without locking those
  */
 public record Plan(
     StatementPolicy.Kind kind,
@@ -23,8 +22,7 @@ public record Plan(
     List<Source> sources,
     Order order,
     List<String> ids,
-    boolean limited,
-    boolean skips) {
+    boolean limited) {
   public Plan {
     sources = List.copyOf(sources);
     ids = List.copyOf(ids);

@@ -1,10 +1,9 @@
 package dev.lockstep.sql.server.determinism;
 
-import dev.lockstep.sql.server.determinism.FunctionPolicy.Action;
+import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.Dialect;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 
 /**
  * Replaces pieces of a statement and keeps account of its parameters. Pieces are replaced from left
@@ -61,105 +60,7 @@ public final class Rewriter {
     return ids;
   }
 
-  /** A volatile function that stands in a statement, and how far it reaches. */
-  public record Found(FunctionPolicy policy, int first, int last, int digits, String sequence) {}
-
-  /**
-   * Whether a volatile function begins at this token.
-   *
-   * @return null if not
-   * @throws RefusedSql if it has arguments that are not understood
-   */
-  public static Found findOrNull(List<Token> tokens, int at, String schema) throws RefusedSql {
-    Token token = tokens.get(at);
-    if (!token.isName()) {
-      return null;
-    }
-    if (token.is("NEXT") && at + 2 < tokens.size() && tokens.get(at + 1).is("VALUE")) {
-      return nextValueFor(tokens, at, schema);
-    }
-    // GENERATED ... AS IDENTITY (START WITH ...) calls nothing.
-    boolean isOption = token.is("IDENTITY") && at > 0 && tokens.get(at - 1).is("AS");
-    boolean isCalled = !isOption && at + 1 < tokens.size() && tokens.get(at + 1).isSymbol("(");
-    boolean isQualified = at > 0 && tokens.get(at - 1).isSymbol(".");
-    // PostgreSQL takes (x).f for f(x).
-    boolean isField = isQualified && at > 1 && tokens.get(at - 2).isSymbol(")");
-    FunctionPolicy policy = FunctionPolicy.ofOrNull(token.bare(), isCalled || isField);
-    if (policy != null && token.kind() == Token.Kind.QUOTED_NAME) {
-      // Quotes make a keyword a name, but a function or a column of PostgreSQL's own stays one.
-      int first = isQualified && at > 1 ? at - 2 : at;
-      boolean stays =
-          isCalled
-              ? first == 0 || tokens.get(first - 1).isSymbol(".") || !Grammar.isTable(tokens, first)
-              : isSystemColumn(policy);
-      policy = stays ? policy : null;
-    }
-    if (policy == null || isQualified && !isCalled && !isSystemColumn(policy)) {
-      return null;
-    }
-    if (!isCalled) {
-      return new Found(policy, at, at, 6, null);
-    }
-    int close = closing(tokens, at + 1);
-    int arguments = close - at - 2;
-    switch (policy.action()) {
-      case TIMESTAMP_ZONED, TIMESTAMP, DATE, TIME_ZONED, TIME -> {
-        if (arguments == 0) {
-          return new Found(policy, at, close, 6, null);
-        }
-        Token digits = tokens.get(at + 2);
-        if (arguments == 1 && digits.text().matches("[0-9]")) {
-          int wanted = Math.min(6, Integer.parseInt(digits.text()));
-          return new Found(policy, at, close, wanted, null);
-        }
-        throw new RefusedSql("0A000", token.text() + " is not understood with these arguments");
-      }
-      case RANDOM, UUID -> {
-        if (arguments == 0) {
-          return new Found(policy, at, close, 6, null);
-        }
-        if (policy.action() == Action.UUID) {
-          // A cast of a text, written as a function.
-          return null;
-        }
-        throw new RefusedSql(
-            "0A000",
-            token.text()
-                + " with a seed depends on what the session did before; draw random values in the"
-                + " application");
-      }
-      case NEXT_VALUE -> {
-        Token name = tokens.get(at + 2);
-        if (name.kind() != Token.Kind.STRING) {
-          throw new RefusedSql("0A000", "the sequence of NEXTVAL must be given by its name");
-        }
-        String text = name.text().substring(1, name.text().length() - 1);
-        return new Found(policy, at, close, 6, sequence(Lexer.tokens(text), schema));
-      }
-      default -> {
-        return new Found(policy, at, close, 6, null);
-      }
-    }
-  }
-
-  /** {@code t.ctid} is as bad as {@code ctid}; {@code t.current_date} is a column. */
-  private static boolean isSystemColumn(FunctionPolicy policy) {
-    return policy.action() == Action.REFUSE;
-  }
-
-  private static Found nextValueFor(List<Token> tokens, int at, String schema) throws RefusedSql {
-    if (!tokens.get(at + 2).is("FOR") || at + 3 >= tokens.size()) {
-      return null;
-    }
-    int last = at + 3;
-    while (last + 2 < tokens.size() && tokens.get(last + 1).isSymbol(".")) {
-      last += 2;
-    }
-    String name = sequence(tokens.subList(at + 3, last + 1), schema);
-    return new Found(new FunctionPolicy(Action.NEXT_VALUE, ""), at, last, 6, name);
-  }
-
-  /** A sequence's name as it is stored, with its schema. */
+  /** A sequence's qualified name. */
   static String sequence(List<Token> name, String schema) throws RefusedSql {
     List<String> parts = new ArrayList<>();
     for (Token token : name) {
@@ -172,7 +73,7 @@ public final class Rewriter {
     if (parts.isEmpty() || parts.size() > 2) {
       throw new RefusedSql("42601", "a sequence is named by its name, or its schema and its name");
     }
-    return IdSource.sequence(
+    return DatabaseSchema.name(
         parts.size() == 2 ? parts.get(0) : schema.isEmpty() ? Dialect.DEFAULT_SCHEMA : schema,
         parts.get(parts.size() - 1));
   }

@@ -1,7 +1,6 @@
 package dev.lockstep.sql.server.determinism;
 
 import dev.lockstep.sql.message.SessionScope;
-import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.PostgresSessionFunctions;
@@ -13,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +28,6 @@ final class Scan {
   /** Those that keep their name, and so their column label, in Lockstep's schema. */
   private static final Set<String> POSTGRES_OWN =
       Set.of("NOW", "TRANSACTION_TIMESTAMP", "STATEMENT_TIMESTAMP", "UUID_GENERATE_V4");
-
-  /** The driver answers the supported calls of these functions, so only others get here. */
-  private static final Pattern ADVISORY = Pattern.compile("PG_(TRY_)?ADVISORY_\\w+");
 
   private static final Set<String> ORDER_FREE = Set.of("COUNT", "BOOL_AND", "BOOL_OR", "EVERY");
   private static final Set<String> ORDER_FREE_IF_EXACT = Set.of("SUM", "AVG", "MIN", "MAX");
@@ -199,7 +194,7 @@ final class Scan {
       return;
     }
     if (policy.action() == FunctionPolicy.Action.REFUSE) {
-      boolean pseudo = !column && !tokens.is(at, "_ROWID_", "ROWNUM");
+      boolean pseudo = !column;
       boolean namesTable =
           tokens.is(at, "TABLEOID") && tokens.is(at + 1, "::") && tokens.is(at + 2, "REGCLASS");
       if (pseudo && names.checksPseudoColumns() && !namesTable) {
@@ -316,13 +311,8 @@ final class Scan {
   private void builtIn(int at, String upper, @Nullable FunctionPolicy policy) {
     EngineControl.FunctionKind kind = names.function(stored(at));
     String name = tokens.get(at).text();
-    if (ADVISORY.matcher(upper).matches()) {
-      refuse(
-          "this use of " + name,
-          "advisory locks are exclusive, and each call is a statement of its own with one integer, such as SELECT pg_advisory_lock(?)");
-      return;
-    }
-    if (kind == EngineControl.FunctionKind.NONE && !upper.equals("ROWNUM")) {
+
+    if (kind == EngineControl.FunctionKind.NONE) {
       return;
     }
     builtIns.add(at);
@@ -373,7 +363,7 @@ final class Scan {
     String text = constant ? tokens.get(at + 2).text() : "''";
     String sequence;
     try {
-      sequence = sequence(Lexer.lenient(text.substring(1, text.length() - 1).replace("''", "'")));
+      sequence = sequence(Lexer.tokens(text.substring(1, text.length() - 1).replace("''", "'")));
     } catch (RefusedSql e) {
       sequence = null; // the engine will say what is wrong with it
     }
@@ -399,8 +389,7 @@ final class Scan {
 
   private @Nullable String sequence(List<Token> name) {
     try {
-      IdSource source = IdSource.parseOrNull(Rewriter.sequence(name, schema));
-      return source == null ? null : DatabaseSchema.name(source.schema(), source.name());
+      return Rewriter.sequence(name, schema);
     } catch (RefusedSql e) {
       return null;
     }

@@ -94,9 +94,7 @@ final class SingleWrite {
     if (!expression.table().equals(table.qualified()) || tokens.is(0, "DELETE")) {
       return false;
     }
-    if (expression.onUpdate()) {
-      return tokens.has("UPDATE");
-    }
+
     int list = tokens.is(next, "AS") ? next + 2 : next;
     boolean named =
         tokens.is(list, "(") && Inserts.names(tokens.list(), list).contains(expression.column());

@@ -54,10 +54,9 @@ public record StatementPolicy(Kind kind, String advice) {
         "SET",
         "RESET",
         "DISCARD",
-        "USE",
         "SHOW");
-    refuse("insert the rows in batches", "COPY", "IMPORT", "RUNSCRIPT");
-    refuse("read the rows with SELECT", "SCRIPT", "DECLARE", "FETCH", "MOVE", "CLOSE", "HELP");
+    refuse("insert the rows in batches", "COPY");
+    refuse("read the rows with SELECT", "DECLARE", "FETCH", "MOVE", "CLOSE");
     refuse(
         "maintenance is done on each database by itself, with its own tools",
         "VACUUM",
@@ -65,16 +64,12 @@ public record StatementPolicy(Kind kind, String advice) {
         "REINDEX",
         "CLUSTER",
         "CHECKPOINT",
-        "BACKUP",
-        "SHUTDOWN",
-        "RECOMPILE",
         "EXPLAIN",
         "REFRESH");
-    refuse("locks are taken by changing rows, or with SELECT ... FOR UPDATE", "LOCK");
+
     refuse("two-phase commit is not possible here", "PREPARE");
     refuse("statements are prepared by the driver", "EXECUTE", "DEALLOCATE");
-    refuse(
-        "procedures could do something else on each replica; send their statements", "DO", "CALL");
+    refuse("procedures could do something else on each replica; send their statements", "CALL");
     refuse(
         "messages between sessions do not pass through the order", "LISTEN", "UNLISTEN", "NOTIFY");
     refuse(
@@ -89,10 +84,5 @@ public record StatementPolicy(Kind kind, String advice) {
   /** What is done with statements that begin so, or null if nothing is known of them. */
   static StatementPolicy ofOrNull(String firstWord) {
     return FIRST.get(firstWord);
-  }
-
-  /** The table, by first word: for tests and documents. */
-  public static Map<String, StatementPolicy> all() {
-    return Map.copyOf(FIRST);
   }
 }

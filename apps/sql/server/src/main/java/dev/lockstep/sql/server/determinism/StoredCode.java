@@ -79,6 +79,9 @@ final class StoredCode {
     routines.values().stream()
         .filter(each -> each.traits.contains(Trait.WRITES))
         .forEach(each -> each.add(anyWrite));
+    routines.values().stream()
+        .filter(each -> each.traits.contains(Trait.DRAWS))
+        .forEach(each -> each.traits.add(Trait.DRAWS_IN_CODE));
   }
 
   private Effects read(String name, Set<String> sources, Set<String> used) {
@@ -225,10 +228,7 @@ final class StoredCode {
             .forEach(each -> open.add(each.child()));
       }
     }
-    schema.expressions().stream()
-        .filter(each ->
-            each.onUpdate() && !each.table().equals(table) && reached.contains(each.table()))
-        .forEach(each -> effects.add(of(each)));
+
     return effects;
   }
 

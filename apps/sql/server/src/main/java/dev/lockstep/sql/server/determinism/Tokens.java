@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record Tokens(String sql, List<Token> list) {
   static Tokens of(String sql) throws RefusedSql {
-    return new Tokens(sql, Lexer.lenient(sql));
+    return new Tokens(sql, Lexer.tokens(sql));
   }
 
   int size() {

@@ -11,6 +11,9 @@ public enum Trait {
   CHANCE,
   /** It draws from a sequence. */
   DRAWS,
+  /** A view, a function or a trigger draws for it, so its text does not tell how often. */
+  DRAWS_IN_CODE,
+
   /** It calls {@code setval}. */
   SETS_SEQUENCE,
   /** It reads the position of a sequence. */

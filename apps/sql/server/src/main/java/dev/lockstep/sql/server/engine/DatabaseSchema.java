@@ -38,13 +38,12 @@ public record DatabaseSchema(
     Set<String> sequences) {
 
   /**
-   * A default, an identity or an ON UPDATE clause.
+   * A default or an identity.
    *
    * @param sql empty for an identity
    * @param sequence the sequence, if the value is simply its next one
    */
-  public record Expression(
-      String table, String column, String sql, @Nullable String sequence, boolean onUpdate) {}
+  public record Expression(String table, String column, String sql, @Nullable String sequence) {}
 
   /**
    * A foreign key, or a deferrable unique constraint if there is no parent.

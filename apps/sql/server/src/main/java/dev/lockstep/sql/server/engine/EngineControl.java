@@ -96,7 +96,7 @@ public interface EngineControl {
    *
    * @param lockMillis how long it waits for a lock; 0 for no limit
    */
-  OuterTransaction beginOuter(int lockMillis) throws SQLException;
+  PostgresOuterTransaction beginOuter(int lockMillis) throws SQLException;
 
   /**
    * The objects of the schema, by names that are the same on all replicas. The text of each changes

@@ -7,7 +7,7 @@ import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
 import java.util.List;
 
-/** A transaction of an {@link Engine}. One thread at a time; {@link #cancel} any. */
+/** A transaction of an {@link Engine}. One thread at a time. */
 public interface EngineTransaction {
   /**
    * Executes one statement.
@@ -31,19 +31,13 @@ public interface EngineTransaction {
   }
 
   /** Its sequences, settings and written rows. */
-  TransactionControl control();
+  PostgresTransactionControl control();
 
   /** What a statement takes and gives. */
   SqlDescription describe(String sql) throws SQLException;
 
   /** Seeks names without a schema there from now on; no rollback to a savepoint undoes it. */
   void useSchema(String schema) throws SQLException;
-
-  void savepoint(String name) throws SQLException;
-
-  void rollbackTo(String name) throws SQLException;
-
-  void release(String name) throws SQLException;
 
   /**
    * Undoes everything and frees all locks, but keeps the snapshot.
@@ -61,7 +55,4 @@ public interface EngineTransaction {
 
   /** Rolls back, and frees what belongs to it. Does nothing if it has ended. */
   void rollback();
-
-  /** Ends the statement that is being executed, if there is one. */
-  void cancel();
 }

@@ -43,7 +43,7 @@ final class JdbcConnection {
   private final Map<Key, Prepared> prepared = new LinkedHashMap<>(16, 0.75f, true);
   private String schema = "";
   private String plannedFor = "";
-  private volatile Statement running;
+
   private Consumer<ServerErrorMessage> listenerOrNull;
 
   /**
@@ -51,10 +51,7 @@ final class JdbcConnection {
    */
   private boolean isStale;
 
-  /** Guarded by this. */
-  private boolean isDescribing;
-
-  /** The savepoint that stands for its transaction within an {@link OuterTransaction}. */
+  /** The savepoint that stands for its transaction within a {@link PostgresOuterTransaction}. */
   private final String savepointOrNull;
 
   JdbcConnection(JdbcEngine engine, Connection jdbc) {
@@ -83,7 +80,7 @@ final class JdbcConnection {
     engine = view;
     isStale = true;
     closeStatements();
-    runUncancelled("DEALLOCATE ALL; DISCARD PLANS");
+    run("DEALLOCATE ALL; DISCARD PLANS");
   }
 
   void markStale() {
@@ -100,7 +97,7 @@ final class JdbcConnection {
     if (!effective.equals(schema)) {
       closeStatements();
       if (SessionScope.isOne(effective)) {
-        runUncancelled("SET search_path = " + PostgresSettings.path(effective));
+        run("SET search_path = " + PostgresSettings.path(effective));
       } else {
         jdbc.setSchema(effective);
       }
@@ -123,10 +120,7 @@ final class JdbcConnection {
 
   void run(String sql) throws SQLException {
     try (Statement statement = jdbc.createStatement()) {
-      running = statement;
       statement.execute(sql);
-    } finally {
-      running = null;
     }
   }
 
@@ -199,7 +193,6 @@ final class JdbcConnection {
     Prepared known = prepare(sql, keys);
     PreparedStatement statement = known.statement;
     try {
-      running = statement;
       statement.setMaxRows(maxRows);
       input.countRows(true);
       JdbcParameters.bind(statement, parameters);
@@ -224,7 +217,6 @@ final class JdbcConnection {
       return new SqlResult(null, count, generated);
     } finally {
       input.countRows(false);
-      running = null;
       takeNotices(statement);
     }
   }
@@ -237,7 +229,6 @@ final class JdbcConnection {
   private long[] executeBatch(PreparedStatement statement, List<List<SqlParameter>> values)
       throws SQLException {
     try {
-      running = statement;
       statement.setMaxRows(0);
       statement.clearBatch();
       for (List<SqlParameter> parameters : values) {
@@ -246,7 +237,6 @@ final class JdbcConnection {
       }
       return statement.executeLargeBatch();
     } finally {
-      running = null;
       takeNotices(statement);
     }
   }
@@ -268,7 +258,6 @@ final class JdbcConnection {
   void forEachRow(String sql, Reader reader, EngineTransaction.RowConsumer consumer)
       throws SQLException {
     try (PreparedStatement statement = jdbc.prepareStatement(sql)) {
-      running = statement;
       statement.setFetchSize(RowBatches.FETCH_ROWS_MIN);
       long longestRow = 0;
       try (ResultSet results = statement.executeQuery()) {
@@ -286,70 +275,32 @@ final class JdbcConnection {
           consumer.accept(row);
         }
       }
-    } finally {
-      running = null;
     }
   }
 
   /** Starts a query whose rows are read over several steps. Closing them closes the statement. */
   ResultSet openCursor(String sql) throws SQLException {
     Statement statement = jdbc.createStatement();
-    try {
-      running = statement;
-      statement.closeOnCompletion();
-      statement.setFetchSize(100);
-      return statement.executeQuery(sql);
-    } finally {
-      running = null;
-    }
+    statement.closeOnCompletion();
+    statement.setFetchSize(100);
+    return statement.executeQuery(sql);
   }
 
   SqlDescription describe(String sql) throws SQLException {
-    setDescribing(true);
     try (PreparedStatement statement = jdbc.prepareStatement(sql)) {
-      List<SqlDescription.Parameter> parameters = new ArrayList<>();
+      List<String> parameters = new ArrayList<>();
       ParameterMetaData takes = statement.getParameterMetaData();
       for (int i = 1; i <= takes.getParameterCount(); i++) {
-        parameters.add(
-            new SqlDescription.Parameter(
-                takes.getParameterType(i),
-                String.valueOf(takes.getParameterTypeName(i)),
-                String.valueOf(takes.getParameterClassName(i)),
-                takes.getPrecision(i),
-                takes.getScale(i),
-                takes.isNullable(i)));
+        parameters.add(String.valueOf(takes.getParameterTypeName(i)));
       }
       return new SqlDescription(
           statement.getMetaData() == null ? null : JdbcRows.columns(statement.getMetaData()),
           parameters);
-    } finally {
-      setDescribing(false);
-    }
-  }
-
-  private synchronized void setDescribing(boolean describing) {
-    isDescribing = describing;
-  }
-
-  /** Ends the statement that runs, if one does. Any thread. */
-  void cancel() {
-    synchronized (this) {
-      if (isDescribing) {
-        cancelAnything();
-      }
-    }
-    Statement now = running;
-    if (now != null) {
-      try {
-        now.cancel();
-      } catch (SQLException e) {
-        LOG.debug("a statement that ended by itself could not be cancelled", e);
-      }
     }
   }
 
   /** Ends whatever the server does for it. The caller makes sure that this is meant to be ended. */
-  void cancelAnything() {
+  void cancel() {
     try {
       jdbc.unwrap(PGConnection.class).cancelQuery();
     } catch (SQLException e) {
@@ -360,7 +311,7 @@ final class JdbcConnection {
   /** A nested one does not know for which settings those before it have planned. */
   void discardPlansUnlessFor(String settings) throws SQLException {
     if (isNested() || !settings.equals(plannedFor)) {
-      runUncancelled("DISCARD PLANS");
+      run("DISCARD PLANS");
       plannedFor = settings;
     }
   }
@@ -369,15 +320,9 @@ final class JdbcConnection {
     return savepointOrNull != null;
   }
 
-  private void runUncancelled(String sql) throws SQLException {
-    try (Statement statement = jdbc.createStatement()) {
-      statement.execute(sql);
-    }
-  }
-
   void commit() throws SQLException {
     if (isNested()) {
-      runUncancelled("RELEASE " + savepointOrNull + "; SAVEPOINT " + savepointOrNull);
+      run("RELEASE " + savepointOrNull + "; SAVEPOINT " + savepointOrNull);
     } else {
       jdbc.commit();
     }
@@ -387,7 +332,7 @@ final class JdbcConnection {
   boolean rollbackQuietly() {
     try {
       if (isNested()) {
-        runUncancelled("ROLLBACK TO " + savepointOrNull);
+        run("ROLLBACK TO " + savepointOrNull);
       } else if (jdbc.getAutoCommit()) {
         jdbc.setAutoCommit(false);
       } else {
@@ -417,7 +362,7 @@ final class JdbcConnection {
     try {
       if (isNested()) {
         closeStatements();
-        runUncancelled("RELEASE " + savepointOrNull);
+        run("RELEASE " + savepointOrNull);
       } else {
         jdbc.close();
       }

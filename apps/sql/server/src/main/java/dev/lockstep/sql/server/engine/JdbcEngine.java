@@ -38,7 +38,7 @@ abstract class JdbcEngine implements Engine {
   abstract Connection connect() throws SQLException;
 
   /** For the transaction on a connection. */
-  abstract TransactionControl controlOf(JdbcConnection connection);
+  abstract PostgresTransactionControl controlOf(JdbcConnection connection);
 
   /** The query for the rows that checkpoints and exports hold of a table. */
   String select(TableInfo table) {

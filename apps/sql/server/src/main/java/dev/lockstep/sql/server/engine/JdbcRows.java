@@ -16,6 +16,7 @@ import java.time.OffsetTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 
@@ -33,19 +34,10 @@ final class JdbcRows {
       columns.add(
           new SqlColumn(
               metadata.getColumnLabel(i),
-              metadata.getColumnName(i),
-              orEmpty(metadata.getSchemaName(i)),
-              orEmpty(metadata.getTableName(i)),
               metadata.getColumnType(i),
-              orEmpty(metadata.getColumnTypeName(i)),
-              orEmpty(metadata.getColumnClassName(i)),
+              Objects.requireNonNullElse(metadata.getColumnTypeName(i), ""),
               metadata.getPrecision(i),
-              metadata.getScale(i),
-              metadata.getColumnDisplaySize(i),
-              metadata.isNullable(i),
-              metadata.isAutoIncrement(i),
-              metadata.isSigned(i),
-              metadata.isCaseSensitive(i)));
+              metadata.getScale(i)));
     }
     return columns;
   }
@@ -58,10 +50,6 @@ final class JdbcRows {
       same = columns.get(i).typeName().equals(metadata.getColumnTypeName(i + 1));
     }
     return same;
-  }
-
-  private static String orEmpty(String text) {
-    return text == null ? "" : text;
   }
 
   /** Reads all rows. */

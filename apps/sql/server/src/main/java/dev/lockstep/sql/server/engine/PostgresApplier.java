@@ -62,7 +62,7 @@ public final class PostgresApplier {
       if (outer != null) {
         connection.run(SETTINGS.formatted("LOCAL"));
       }
-      new PostgresTransactionControl(connection, control).write(changes, control.layout().tables());
+      new RowWriter(connection, control.layout()).write(changes);
       PostgresConstraints constraints = new PostgresConstraints(control.layout(), changes);
       if ((check == Check.CONSTRAINTS_AND_VALUES && !readBack(connection, changes))
           || (check != Check.NOTHING && !constraints.immediateHold(connection))) {

@@ -236,11 +236,7 @@ final class PostgresCatalog {
                 EXPRESSIONS,
                 row ->
                     new DatabaseSchema.Expression(
-                        row.getString(1),
-                        row.getString(2),
-                        row.getString(3),
-                        row.getString(4),
-                        false)));
+                        row.getString(1), row.getString(2), row.getString(3), row.getString(4))));
     schema.expressions().sort(Comparator.comparing(DatabaseSchema.Expression::table, BY_BYTES));
     schema
         .references()

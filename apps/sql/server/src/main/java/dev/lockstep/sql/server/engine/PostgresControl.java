@@ -272,7 +272,7 @@ final class PostgresControl implements EngineControl {
   }
 
   @Override
-  public OuterTransaction beginOuter(int lockMillis) throws SQLException {
+  public PostgresOuterTransaction beginOuter(int lockMillis) throws SQLException {
     return engine.beginOuter(lockMillis);
   }
 

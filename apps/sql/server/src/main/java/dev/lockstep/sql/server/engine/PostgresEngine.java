@@ -115,7 +115,7 @@ public final class PostgresEngine extends JdbcEngine {
     return connect(without);
   }
 
-  OuterTransaction beginOuter(int lockMillis) throws SQLException {
+  PostgresOuterTransaction beginOuter(int lockMillis) throws SQLException {
     Connection spare = spareOrNull;
     spareOrNull = null;
     outerOrNull =
@@ -286,7 +286,7 @@ public final class PostgresEngine extends JdbcEngine {
   }
 
   @Override
-  TransactionControl controlOf(JdbcConnection connection) {
+  PostgresTransactionControl controlOf(JdbcConnection connection) {
     return new PostgresTransactionControl(connection, control);
   }
 

@@ -32,21 +32,9 @@ final class PostgresLoadability {
       EXCEPTION WHEN data_exception OR integrity_constraint_violation OR syntax_error OR program_limit_exceeded OR feature_not_supported OR raise_exception THEN
         RAISE feature_not_supported USING DETAIL = SQLERRM, MESSAGE = format(
           'PostgreSQL cannot read a row of %s back from its text, so no checkpoint could load it; correct the value', $2::regtype);
-      END $$;
-      CREATE OR REPLACE FUNCTION @.record() RETURNS trigger LANGUAGE plpgsql # AS $$
-      BEGIN
-        IF TG_NARGS > 0 AND TG_OP <> 'DELETE' THEN
-          PERFORM @.read_back(@.bounded(NEW::text), pg_typeof(NEW));
-        END IF;
-        IF pg_catalog.current_setting('lockstep.recording', true) = 'on' THEN
-          IF TG_OP <> 'INSERT' THEN INSERT INTO @.written VALUES (TG_RELID, -1, OLD::text); END IF;
-          IF TG_OP <> 'DELETE' THEN INSERT INTO @.written VALUES (TG_RELID, 1, @.bounded(NEW::text)); END IF;
-        END IF;
-        RETURN NULL;
       END $$\
       """
-          .replace("@", EngineControl.OWN_SCHEMA)
-          .replace("#", PostgresSettings.FIXED);
+          .replace("@", EngineControl.OWN_SCHEMA);
 
   /** A timestamp with fewer digits can be rounded out of its range. */
   private static final String TABLES =

@@ -16,10 +16,13 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.PGCopyOutputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Takes rows in by COPY. On a replica's own server, it fills the indexes afterwards. */
 @NullMarked
-final class PostgresLoader extends JdbcLoader {
+final class PostgresLoader implements Engine.Loader {
+  private static final Logger LOG = LoggerFactory.getLogger(PostgresLoader.class);
 
   private static final String INDEXES =
       "SELECT oid FROM pg_catalog.pg_class WHERE oid >= 16384 AND relkind = 'i' AND relnamespace <> 'pg_toast'::regnamespace";
@@ -48,7 +51,7 @@ final class PostgresLoader extends JdbcLoader {
   PostgresLoader(
       Connection connection, PostgresControl.Layout layout, @Nullable PostgresServer ownServer)
       throws SQLException {
-    super(connection);
+
     this.connection = connection;
     this.layout = layout;
     this.ownServer = ownServer;
@@ -71,22 +74,12 @@ final class PostgresLoader extends JdbcLoader {
   }
 
   @Override
-  String marker(TableInfo.Column column) {
-    return "CAST(? AS " + column.typeName() + ")";
-  }
-
-  @Override
-  TableInfo destination(TableInfo of) {
-    return layout.destination(of);
-  }
-
-  @Override
   public void add(TableInfo to, Object[] row) throws SQLException {
     if (!to.qualified().equals(table)) {
       begin(to);
     }
     if (copy == null) {
-      super.add(to, row);
+      run(List.of("INSERT INTO " + layout.destination(to).qualified() + " DEFAULT VALUES"));
       return;
     }
     try {
@@ -116,7 +109,7 @@ final class PostgresLoader extends JdbcLoader {
   private void begin(TableInfo next) throws SQLException {
     endCopy();
     table = next.qualified();
-    TableInfo into = destination(next);
+    TableInfo into = layout.destination(next);
     if (!into.stored().isEmpty()) {
       String sql =
           "COPY %s (%s) FROM STDIN"
@@ -151,11 +144,20 @@ final class PostgresLoader extends JdbcLoader {
   @Override
   public void finish() throws SQLException {
     endCopy();
-    super.finish();
+    connection.commit();
     run(reindexing);
     connection.commit();
     if (ownServer != null) {
       ownServer.administer(READ_XML_WITH.formatted("xml_in"));
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      connection.close();
+    } catch (SQLException e) {
+      LOG.debug("the connection of a loader cannot be closed", e);
     }
   }
 }

@@ -65,22 +65,7 @@ record PostgresNames(
       String type =
           types.getOrDefault(
               results.unwrap(PgResultSet.class).getColumnOID(named.size() + 1), each.typeName());
-      named.add(
-          new SqlColumn(
-              each.label(),
-              each.name(),
-              each.schema(),
-              each.table(),
-              each.jdbcType(),
-              type,
-              each.className(),
-              each.precision(),
-              each.scale(),
-              each.displaySize(),
-              each.nullable(),
-              each.autoIncrement(),
-              each.signed(),
-              each.caseSensitive()));
+      named.add(each.named(each.label(), type));
     }
     return named;
   }

@@ -31,9 +31,9 @@ final class PostgresObjects {
             UNION ALL SELECT 'i' || indisclustered || indisreplident || indisvalid FROM pg_index WHERE indexrelid = c.oid
             UNION ALL SELECT 'o' || d::text FROM pg_depend d WHERE classid = 'pg_class'::regclass AND objid = c.oid
           ) parts (part)))::text, o.oid AS relation
-      FROM pg_class o, pg_class c
-      WHERE o.oid >= 16384 AND o.relnamespace <> 'pg_toast'::regnamespace AND o.relkind NOT IN ('i', 'I')
-        AND c.oid = ANY (o.oid || ARRAY(SELECT indexrelid FROM pg_index WHERE indrelid = o.oid))
+      FROM (SELECT oid FROM pg_class
+            WHERE oid >= 16384 AND relnamespace <> 'pg_toast'::regnamespace AND relkind NOT IN ('i', 'I')) o
+          JOIN pg_class c ON c.oid = ANY (o.oid || ARRAY(SELECT indexrelid FROM pg_index WHERE indrelid = o.oid))
       UNION ALL SELECT 'type ' || t.oid::regtype, t.oid || ' ' || t.xmin, c.oid
       FROM pg_class c JOIN pg_type t ON t.oid = ANY (ARRAY[reltype, (SELECT typarray FROM pg_type WHERE oid = reltype)])
       WHERE c.oid >= 16384 AND relnamespace <> 'pg_toast'::regnamespace

@@ -9,9 +9,12 @@ import org.jspecify.annotations.NullMarked;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.TransactionState;
 
-/** Keeps one connection, on which each inner transaction is a savepoint. */
+/**
+ * A transaction within which all that its engine does takes place, until it ends. An inner one is a
+ * savepoint. One thread at a time.
+ */
 @NullMarked
-final class PostgresOuterTransaction implements OuterTransaction {
+public final class PostgresOuterTransaction {
   /** A released savepoint leaves its settings behind. */
   private static final String SETTINGS =
       "SET LOCAL search_path TO DEFAULT; SET LOCAL lock_timeout = %d; SET LOCAL check_function_bodies = on";
@@ -55,7 +58,7 @@ final class PostgresOuterTransaction implements OuterTransaction {
     unchecked.clear();
   }
 
-  @Override
+  /** Checks the deferred constraints, and commits. It is over also if that fails. */
   public void commit() throws SQLException {
     try {
       if (connection.jdbc().unwrap(BaseConnection.class).getTransactionState()
@@ -74,7 +77,7 @@ final class PostgresOuterTransaction implements OuterTransaction {
     engine.endOuter(connection.jdbc());
   }
 
-  @Override
+  /** Undoes it, unless it is over. */
   public void rollback() {
     connection.rollbackQuietly();
     connection.discard();

@@ -15,7 +15,7 @@ final class PostgresTables {
   private static final String COLUMNS =
       """
       SELECT n.nspname, c.relname, a.attname, format_type(a.atttypid, a.atttypmod),
-          pg_get_expr(d.adbin, d.adrelid), a.attidentity, a.attgenerated, a.attnotnull, c.oid AS relation
+          pg_get_expr(d.adbin, d.adrelid), a.attidentity, a.attgenerated,  c.oid AS relation
       FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid
           JOIN pg_namespace n ON n.oid = c.relnamespace
           LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
@@ -80,7 +80,6 @@ final class PostgresTables {
         serial ? null : expression,
         !identity.isEmpty() || serial,
         identity.equals("a"),
-        computed,
-        !row.getBoolean(8));
+        computed);
   }
 }

@@ -3,10 +3,8 @@ package dev.lockstep.sql.server.engine;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlParameter;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
-import java.sql.Types;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -20,9 +18,19 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PSQLWarning;
 import org.postgresql.util.ServerErrorMessage;
 
-/** A transaction's part of {@link PostgresControl}. */
+/** A transaction's part of {@link PostgresControl}. One thread at a time. */
 @NullMarked
-final class PostgresTransactionControl extends RowWriter implements TransactionControl {
+public final class PostgresTransactionControl {
+
+  /**
+   * What statements wrote.
+   *
+   * @param checksum of the rows, whatever their order
+   * @param tables the qualified names of those that were written
+   * @param hasRows false if they exceed the limit
+   */
+  public record Recording(long checksum, RowChanges changes, Set<String> tables, boolean hasRows) {}
+
   private static final String WRITTEN = EngineControl.OWN_SCHEMA + ".written";
 
   private static final String NAMED =
@@ -40,10 +48,11 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
   /** Keeps the driver from reusing a parsed statement, for which the server would send no tree. */
   private static final AtomicLong RESOLVED = new AtomicLong();
 
+  private final JdbcConnection connection;
   private final PostgresControl control;
 
   PostgresTransactionControl(JdbcConnection connection, PostgresControl control) {
-    super(connection);
+    this.connection = connection;
     this.control = control;
   }
 
@@ -53,23 +62,21 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
         .formatted(Instant.EPOCH.plus(timeMicros, ChronoUnit.MICROS), timeMicros + " " + seed);
   }
 
-  @Override
-  public void setContext(long timeMicros, long seed) throws SQLException {
-    connection.run(context(timeMicros, seed));
-  }
-
-  @Override
+  /** Moves sequences. All transactions see that at once, so callers take turns. */
   public void position(Map<String, SequenceState> sequences) throws SQLException {
     PostgresCatalog.position(connection.jdbc(), sequences);
   }
 
-  @Override
+  /** Where the given sequences stand now. */
   public Map<String, SequenceState> positions(Map<String, SequenceState> sequences)
       throws SQLException {
     return PostgresCatalog.positions(connection.jdbc(), sequences);
   }
 
-  @Override
+  /**
+   * Takes the rows that statements have noted in Lockstep's table, if they have at most so many
+   * bytes.
+   */
   public Recording stopRecording(int bytesMax) throws SQLException {
     long[] totals = new long[2];
     PostgresCatalog.each(
@@ -123,7 +130,8 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
       changes.count(
           whole.qualified(),
           ResultHash.encoded(
-              project(table, fields, whole.stored().stream().map(TableInfo.Column::name).toList())),
+              RowWriter.project(
+                  table, fields, whole.stored().stream().map(TableInfo.Column::name).toList())),
           sign);
     } else {
       changes.count(name, ResultHash.encoded(fields), sign);
@@ -157,7 +165,7 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
     return fields.toArray();
   }
 
-  @Override
+  /** What PostgreSQL makes of a statement with parameters of these types. Nothing is executed. */
   public Resolution resolve(String sql, List<SqlParameter> parameters) throws SQLException {
     connection.runPrepared(
         "SET LOCAL debug_pretty_print = off; SET LOCAL client_min_messages = log; SET LOCAL debug_print_rewritten = on");
@@ -177,47 +185,16 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
     throw new SQLException("the server does not send the parse tree of a statement", "58000");
   }
 
-  @Override
-  Object[] values(TableInfo table, Object[] row) {
-    return row;
-  }
-
-  /** As text without a type, which the server reads as the column's type. */
-  @Override
-  void bind(PreparedStatement statement, int index, @Nullable Object value) throws SQLException {
-    statement.setObject(index, value, Types.OTHER);
-  }
-
-  @Override
-  String rowId(TableInfo table) {
-    return hasPartitions(table) ? "(tableoid::text || ctid::text)" : "ctid";
-  }
-
-  @Override
-  TableInfo destination(TableInfo table) {
-    return control.layout().destination(table);
-  }
-
-  @Override
-  String only(TableInfo table) {
-    return (hasPartitions(table) ? "" : "ONLY ") + table.qualified();
-  }
-
-  private boolean hasPartitions(TableInfo table) {
-    return control.layout().partitioned().contains(table.qualified());
-  }
-
-  @Override
-  @Nullable Object read(ResultSet row, int column) throws SQLException {
-    return row.getString(column);
-  }
-
-  @Override
+  /** Applies a session's settings, or with none the fixed ones. */
   public void useSettings(Map<String, String> settings) throws SQLException {
     PostgresSettings.apply(connection, settings);
   }
 
-  @Override
+  /**
+   * Makes functions read their literals again if they last ran under other settings.
+   *
+   * @param settings as {@link dev.lockstep.sql.message.SessionScope#comment} gives them
+   */
   public void planFunctionsFor(String settings) throws SQLException {
     connection.discardPlansUnlessFor(settings);
   }

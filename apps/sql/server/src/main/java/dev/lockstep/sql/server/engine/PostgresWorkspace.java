@@ -433,14 +433,14 @@ public final class PostgresWorkspace {
    * In place of {@link #trace}, the rows of a bulk statement. A function could forge them, so the
    * engine's transaction must not be committed in place of them.
    */
-  public TransactionControl.Recording recorded(int bytesMax) throws SQLException {
+  public PostgresTransactionControl.Recording recorded(int bytesMax) throws SQLException {
     useFixedSettings();
     entered = null;
     return transaction.control().stopRecording(bytesMax);
   }
 
   /** How many rows a statement has written, and what stands for them. */
-  public record Sum(long rows, TransactionControl.Recording recording) {}
+  public record Sum(long rows, PostgresTransactionControl.Recording recording) {}
 
   /**
    * Executes a change that returns its count and its checksum. That is much faster than the trigger
@@ -462,7 +462,7 @@ public final class PostgresWorkspace {
 
     return new Sum(
         Long.parseLong((String) row[0]),
-        new TransactionControl.Recording(
+        new PostgresTransactionControl.Recording(
             new BigInteger((String) row[1]).longValue(), new RowChanges(), written, false));
   }
 
@@ -645,7 +645,7 @@ public final class PostgresWorkspace {
 
   /** Ends whatever its session does now. Any thread. */
   public void cancel() {
-    connection.cancelAnything();
+    connection.cancel();
   }
 
   /** Commits all that was done. */

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Types;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -14,47 +15,41 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** Applies recorded rows with plain DELETE and INSERT statements. One thread at a time. */
 @NullMarked
-abstract class RowWriter {
+final class RowWriter {
   private static final int BATCH_ROWS = 500;
 
-  final JdbcConnection connection;
+  private final JdbcConnection connection;
+  private final PostgresControl.Layout layout;
 
-  RowWriter(JdbcConnection connection) {
+  RowWriter(JdbcConnection connection, PostgresControl.Layout layout) {
+    this.layout = layout;
     this.connection = connection;
   }
 
-  /** The values for the driver of a recorded row. */
-  abstract Object[] values(TableInfo table, Object[] row) throws SQLException;
-
-  abstract void bind(PreparedStatement statement, int index, @Nullable Object value)
-      throws SQLException;
-
-  /** The pseudo-column that identifies a row physically. */
-  abstract String rowId(TableInfo table);
-
-  /** The table through which rows of a table are written. */
-  TableInfo destination(TableInfo table) {
-    return table;
+  /** What identifies a row physically. */
+  private String rowId(TableInfo table) {
+    return hasPartitions(table) ? "(tableoid::text || ctid::text)" : "ctid";
   }
 
   /** The name of a table in a statement that is to reach only its own rows. */
-  String only(TableInfo table) {
-    return table.qualified();
+  private String only(TableInfo table) {
+    return (hasPartitions(table) ? "" : "ONLY ") + table.qualified();
   }
 
-  abstract @Nullable Object read(ResultSet row, int column) throws SQLException;
+  private boolean hasPartitions(TableInfo table) {
+    return layout.partitioned().contains(table.qualified());
+  }
 
-  final void write(RowChanges changes, Map<String, TableInfo> tables) throws SQLException {
+  void write(RowChanges changes) throws SQLException {
     for (String name : changes.tables()) {
-      TableInfo source = tables.get(name);
+      TableInfo source = layout.tables().get(name);
       if (source == null) {
         throw new SQLException("rows were written to the unknown table " + name, "42P01");
       }
-      TableInfo table = destination(source);
+      TableInfo table = layout.destination(source);
       if (table.primaryKey().isEmpty() || !isStored(table, table.primaryKey())) {
         insert(table, deleteWithoutKey(table, changes.encoded(source)));
       } else {
@@ -99,7 +94,7 @@ abstract class RowWriter {
   private long byKey(String change, TableInfo table, List<Object[]> rows) throws SQLException {
     List<Object[]> keys = new ArrayList<>();
     for (Object[] row : rows) {
-      keys.add(project(table, values(table, row), table.primaryKey()));
+      keys.add(project(table, row, table.primaryKey()));
     }
     return batch(change + where(table.primaryKey()), keys);
   }
@@ -139,7 +134,7 @@ abstract class RowWriter {
     if (!wanted.isEmpty()) {
       connection.forEachRow(
           scan(table),
-          this::read,
+          ResultSet::getString,
           found -> {
             Object[] row = Arrays.copyOf(found, found.length - 1);
             Integer left =
@@ -160,10 +155,7 @@ abstract class RowWriter {
 
   private void insert(TableInfo table, List<Object[]> rows) throws SQLException {
     List<TableInfo.Column> stored = table.stored();
-    List<Object[]> values = new ArrayList<>();
-    for (Object[] row : rows) {
-      values.add(values(table, row));
-    }
+
     batch(
         "INSERT INTO "
             + table.qualified()
@@ -176,7 +168,7 @@ abstract class RowWriter {
             + " VALUES ("
             + String.join(", ", Collections.nCopies(stored.size(), "?"))
             + ")",
-        values);
+        rows);
   }
 
   /** Returns how many rows were changed. */
@@ -189,7 +181,8 @@ abstract class RowWriter {
       int waiting = 0;
       for (Object[] row : rows) {
         for (int i = 0; i < row.length; i++) {
-          bind(statement, i + 1, row[i]);
+          // As text without a type, which the server reads as the column's type.
+          statement.setObject(i + 1, row[i], Types.OTHER);
         }
         statement.addBatch();
         if (++waiting % BATCH_ROWS == 0) {

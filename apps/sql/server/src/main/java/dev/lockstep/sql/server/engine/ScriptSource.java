@@ -42,7 +42,7 @@ public final class ScriptSource {
 
   /** Reads from the snapshot of a transaction. */
   public static ScriptSource of(EngineTransaction transaction) throws SQLException {
-    if (!(transaction instanceof JdbcTransaction jdbc)) {
+    if (!(transaction instanceof PostgresTransaction jdbc)) {
       throw new SQLException("this engine cannot be exported", "0A000");
     }
     return new ScriptSource(jdbc.connection());

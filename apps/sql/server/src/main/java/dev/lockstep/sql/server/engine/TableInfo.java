@@ -24,7 +24,6 @@ public record TableInfo(String schema, String name, List<Column> columns, List<S
    * @param identity whether the engine numbers it
    * @param generatedAlways whether an identity refuses given values
    * @param computed whether it follows from others, so that it cannot be written
-   * @param nullable whether it may be null
    */
   public record Column(
       String name,
@@ -32,8 +31,7 @@ public record TableInfo(String schema, String name, List<Column> columns, List<S
       String defaultOrNull,
       boolean identity,
       boolean generatedAlways,
-      boolean computed,
-      boolean nullable) {}
+      boolean computed) {}
 
   /** The table's name in statements. */
   public String qualified() {

@@ -212,7 +212,7 @@ final class MigratedRows {
     List<TableInfo.Column> columns =
         table.columns().stream()
             .map(each ->
-                new TableInfo.Column(each.name(), each.typeName(), null, false, false, false, true))
+                new TableInfo.Column(each.name(), each.typeName(), null, false, false, false))
             .toList();
     Sums after = new Sums(columns.size());
     reader.forEachRow(new TableInfo(table.schema(), table.name(), columns, List.of()), after::add);

@@ -13,8 +13,8 @@ import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.Trait;
 import dev.lockstep.sql.server.engine.EngineTransaction;
+import dev.lockstep.sql.server.engine.PostgresTransactionControl;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
-import dev.lockstep.sql.server.engine.TransactionControl;
 import dev.lockstep.sql.server.state.Database;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -108,7 +108,7 @@ public final class Execution {
    * Executes one direct change without recording its rows. Does nothing and returns null for any
    * other step.
    */
-  public TransactionControl.@Nullable Recording summed(
+  public PostgresTransactionControl.@Nullable Recording summed(
       PostgresWorkspace engine, @Nullable List<Long> ids, List<StepResult> results)
       throws SQLException, RefusedSql {
     if (step.batch()) {

@@ -11,8 +11,8 @@ import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.Trait;
+import dev.lockstep.sql.server.engine.PostgresTransactionControl;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
-import dev.lockstep.sql.server.engine.TransactionControl;
 import dev.lockstep.sql.server.state.Database;
 import dev.lockstep.sql.server.state.SchemaChanges;
 import java.sql.SQLException;
@@ -95,7 +95,8 @@ public record LoggedStatement(
             true));
     Execution execution = new Execution(database, engine.transaction(), analyzed, settings);
     List<Long> drawn = analyzed.has(Trait.DRAWS) ? ids : null;
-    TransactionControl.Recording summed = execution.summed(engine, drawn, new ArrayList<>());
+    PostgresTransactionControl.Recording summed =
+        execution.summed(engine, drawn, new ArrayList<>());
     if (summed != null) {
       return summed.checksum() == checksum;
     } else if (!(analyzed.batch()

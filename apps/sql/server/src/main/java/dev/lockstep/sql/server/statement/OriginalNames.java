@@ -32,24 +32,7 @@ final class OriginalNames {
               labels == null || labels.size() != columns.size()
                   ? column.label()
                   : labels.get(restored.size()));
-      restored.add(
-          label.equals(column.label())
-              ? column
-              : new SqlColumn(
-                  label,
-                  label,
-                  column.schema(),
-                  column.table(),
-                  column.jdbcType(),
-                  column.typeName(),
-                  column.className(),
-                  column.precision(),
-                  column.scale(),
-                  column.displaySize(),
-                  column.nullable(),
-                  column.autoIncrement(),
-                  column.signed(),
-                  column.caseSensitive()));
+      restored.add(column.named(label, column.typeName()));
     }
     return restored;
   }

@@ -9,10 +9,10 @@ import dev.lockstep.sql.server.determinism.Analysis;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.Trait;
 import dev.lockstep.sql.server.engine.Engine;
+import dev.lockstep.sql.server.engine.PostgresTransactionControl;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import dev.lockstep.sql.server.engine.RowChanges;
 import dev.lockstep.sql.server.engine.SequenceState;
-import dev.lockstep.sql.server.engine.TransactionControl;
 import dev.lockstep.sql.server.statement.AnalyzedStep;
 import dev.lockstep.sql.server.statement.Execution;
 import dev.lockstep.sql.server.statement.LoggedStatement;
@@ -114,7 +114,7 @@ final class RowStatement {
     boolean mayBeLogged =
         isBulk && step.mode() != Analysis.Mode.RECORDED && (ids != null || !step.has(Trait.DRAWS));
     try {
-      TransactionControl.Recording recording;
+      PostgresTransactionControl.Recording recording;
       PostgresWorkspace.Trace trace;
       run.task.begin(
           engine,

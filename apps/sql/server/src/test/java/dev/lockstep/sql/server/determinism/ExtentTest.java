@@ -14,7 +14,7 @@ class ExtentTest {
         "public",
         name,
         columns.stream()
-            .map(each -> new TableInfo.Column(each, "INTEGER", null, false, false, false, true))
+            .map(each -> new TableInfo.Column(each, "INTEGER", null, false, false, false))
             .toList(),
         List.of(key));
   }

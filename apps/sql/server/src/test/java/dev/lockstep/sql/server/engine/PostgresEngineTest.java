@@ -88,11 +88,11 @@ class PostgresEngineTest {
     Scratch.define(engine, elsewhere, "CREATE TABLE t (id INT PRIMARY KEY, v INT)");
     EngineTransaction transaction = engine.begin("", Patience.LONG);
     run(transaction, "UPDATE t SET v = 11 WHERE id = 1");
-    transaction.savepoint("s");
+    connection(transaction).run("SAVEPOINT s_s");
     transaction.useSchema(elsewhere);
     run(transaction, "INSERT INTO t VALUES (1, 77)");
     assertThat(value(transaction, "SELECT v FROM t")).isEqualTo(77);
-    transaction.rollbackTo("s");
+    ((PostgresTransaction) transaction).rollbackTo("s");
     assertThat(value(transaction, "SELECT COUNT(*) FROM t")).isEqualTo(0L);
     transaction.rewind();
     assertThat(value(transaction, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
@@ -121,6 +121,10 @@ class PostgresEngineTest {
     return changed;
   }
 
+  private static JdbcConnection connection(EngineTransaction transaction) {
+    return ((PostgresTransaction) transaction).connection();
+  }
+
   @Test
   void aWaitForWhoHasWaitedCanBeCancelled() throws Exception {
     EngineTransaction one = engine.begin("", Patience.LONG);
@@ -131,7 +135,7 @@ class PostgresEngineTest {
     one.rollback();
     assertThat(second.get(20, TimeUnit.SECONDS).updateCount()).isEqualTo(1);
     CompletableFuture<SqlResult> third = changing(three);
-    three.cancel();
+    connection(three).cancel();
     assertThatThrownBy(() -> third.get(20, TimeUnit.SECONDS))
         .cause()
         .isInstanceOfSatisfying(
@@ -189,11 +193,11 @@ class PostgresEngineTest {
     EngineTransaction holder = engine.begin("", Patience.LONG);
     run(holder, "UPDATE t SET v = 11 WHERE id = 1");
     EngineTransaction waiting = engine.begin("", Patience.SHORT);
-    waiting.savepoint("a");
+    connection(waiting).run("SAVEPOINT s_a");
     assertThatThrownBy(() -> run(waiting, "UPDATE t SET v = 12 WHERE id = 1"))
         .isInstanceOf(SQLException.class);
     holder.rollback();
-    waiting.rollbackTo("a");
+    ((PostgresTransaction) waiting).rollbackTo("a");
     run(waiting, "UPDATE t SET v = 12 WHERE id = 1");
     waiting.commit();
   }
@@ -217,7 +221,7 @@ class PostgresEngineTest {
     begun.await();
     FailureKind found = null;
     while (found == null) {
-      waiting.cancel();
+      connection(waiting).cancel();
       try {
         found = failure.get(50, TimeUnit.MILLISECONDS);
       } catch (TimeoutException e) {
@@ -326,7 +330,7 @@ class PostgresEngineTest {
     EngineTransaction transaction = engine.begin("", Patience.SHORT);
     List<Object> uuids = new ArrayList<>();
     for (long time : new long[] {1, 2, 1}) {
-      transaction.control().setContext(time, 7);
+      connection(transaction).run(PostgresTransactionControl.context(time, 7));
       uuids.add(value(transaction, "SELECT " + draw + "()"));
     }
     transaction.rollback();

@@ -51,9 +51,9 @@ class JdbcDefaultsTest {
     try (Connection plain = DriverManager.getConnection(URL);
         Connection named =
             DriverManager.getConnection(
-                URL + "?options=-c%20default_transaction_isolation=serializable")) {
+                URL + "?options=-c%20default_transaction_isolation=repeatable%5C%20read")) {
       assertThat(plain.getTransactionIsolation()).isEqualTo(Connection.TRANSACTION_READ_COMMITTED);
-      assertThat(named.getTransactionIsolation()).isEqualTo(Connection.TRANSACTION_SERIALIZABLE);
+      assertThat(named.getTransactionIsolation()).isEqualTo(Connection.TRANSACTION_REPEATABLE_READ);
     }
   }
 

@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -132,6 +133,7 @@ class RoundTripsTest {
       throws SQLException {
     SqlStatement query = SqlStatement.of("SELECT id FROM item WHERE id = 1");
     AtomicInteger changed = new AtomicInteger();
+    AtomicReference<Long> shortCut = new AtomicReference<>();
     try (SqlClient client = group.cluster.newClient(SqlClientSettings.defaults());
         SqlSession session = client.openSession()) {
       SqlResult other = session.execute(SqlStatement.of("SELECT id FROM item WHERE id = 2"));
@@ -139,7 +141,9 @@ class RoundTripsTest {
         group.cluster.lie(
             id,
             answer -> {
-              if (answer.attempt() == 0 || !(answer.result() instanceof StepResult.Done done)) {
+              shortCut.compareAndSet(null, answer.transaction());
+              if (answer.transaction() != shortCut.get()
+                  || !(answer.result() instanceof StepResult.Done done)) {
                 return answer;
               }
               changed.incrementAndGet();
@@ -164,7 +168,7 @@ class RoundTripsTest {
       session.setAutoCommit(false);
       String update = "UPDATE item SET n = n + 1 WHERE id = ?";
       assertCost(
-          new Cost(26, 106),
+          new Cost(20, 92),
           () -> {
             session.execute(SqlStatement.of(update, 1));
             session.execute(SqlStatement.of("SELECT n FROM item WHERE id = ?", 1));
