@@ -12,7 +12,7 @@ import dev.lockstep.protocol.view.Weights;
 import dev.lockstep.sql.client.SqlClusterFile;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.server.DatabaseFile;
-import dev.lockstep.sql.server.engine.PostgresServer;
+import dev.lockstep.sql.server.engine.PostgresInstallation;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
@@ -102,6 +102,15 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
           "How the PostgreSQL servers that replicas make sort text and change its case, like en_US.UTF-8 or C (default: C.UTF-8, which sorts by code point). It cannot be changed later.")
   private String locale;
 
+  @Option(
+      names = "--postgresql",
+      paramLabel = "VERSION",
+      description =
+          "The major version of the PostgreSQL servers that replicas make, "
+              + PostgresInstallation.SUPPORTED
+              + " (default: the newest that is installed here).")
+  private Integer postgresql;
+
   @Mixin private InitOptions options;
 
   @Option(names = "--json", description = "Print the result as one JSON object.")
@@ -132,6 +141,18 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
     if (locale != null && !(locale.matches("C|\\w+\\.(UTF-8|utf8)"))) {
       throw bad("--locale is C or a name like en_US.UTF-8");
     }
+    if (postgresql != null && !(makesServers && PostgresInstallation.isSupported(postgresql))) {
+      throw bad(
+          "--postgresql is "
+              + PostgresInstallation.SUPPORTED
+              + ", and does not go with --database");
+    } else if (postgresql == null && makesServers) {
+      postgresql =
+          PostgresInstallation.all().reversed().stream()
+              .map(PostgresInstallation::major)
+              .findFirst()
+              .orElse(null);
+    }
     String chosen = locale != null ? locale : makesServers ? "C.UTF-8" : "C";
     Limits limits = limits();
     ClusterDirectory made =
@@ -151,8 +172,8 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
     }
     sql.write(made.path().resolve(SqlClusterFile.NAME));
     print(made, sql);
-    if (makesServers && !PostgresServer.isInstalled()) {
-      spec.commandLine().getErr().println(PostgresServer.NOT_INSTALLED);
+    if (makesServers && PostgresInstallation.find(postgresql).isEmpty()) {
+      spec.commandLine().getErr().println(PostgresInstallation.missing(postgresql));
     }
     return 0;
   }
@@ -195,6 +216,7 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
   private SqlClusterFile file(ClusterConfig cluster) {
     return new SqlClusterFile(
         ENGINE,
+        postgresql,
         cluster.members().stream()
             .map(member ->
                 new SqlClusterFile.Session(

@@ -11,6 +11,7 @@ import dev.lockstep.sql.server.SqlReplica;
 import dev.lockstep.sql.server.Supervisor;
 import dev.lockstep.sql.server.commit.SkippedCommands;
 import dev.lockstep.sql.server.engine.PostgresEngine;
+import dev.lockstep.sql.server.engine.PostgresInstallation;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -83,7 +84,12 @@ public final class SqlReplicaCommand implements Callable<Integer> {
               PostgresEngine engine =
                   given.isPresent()
                       ? given.get().engine()
-                      : PostgresServer.start(directory.resolve("database"), 0, locale).engine();
+                      : PostgresServer.start(
+                              PostgresInstallation.require(sql.postgresql()),
+                              directory.resolve("database"),
+                              0,
+                              locale)
+                          .engine();
               SqlReplica.Builder replica =
                   SqlReplica.builder(ReplicaDirectory.open(directory), engine)
                       .skip(skipped)

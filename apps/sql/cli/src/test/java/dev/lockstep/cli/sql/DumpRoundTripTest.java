@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.sql.jdbc.LockstepDriver;
 import dev.lockstep.sql.server.engine.Engine;
+import dev.lockstep.sql.server.engine.PostgresInstallation;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import dev.lockstep.sql.testkit.LocalSqlCluster;
 import java.io.IOException;
@@ -76,7 +77,7 @@ class DumpRoundTripTest {
 
   private String tool(String name, String... arguments) throws Exception {
     List<String> command = new ArrayList<>(List.of(arguments));
-    command.add(0, PostgresServer.installed().orElseThrow().resolve(name).toString());
+    command.add(0, PostgresInstallation.find(null).orElseThrow().bin().resolve(name).toString());
     return Programs.run(directory, command.toArray(String[]::new));
   }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.sql.server.engine.PostgresInstallation;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -115,6 +116,19 @@ class SqlCommandTest {
     assertThat(run("sql", "init", shop.toString(), "--engine=postgres")).isZero();
 
     assertThat(shop.resolve("cluster.yaml")).content().contains("C.UTF-8");
+  }
+
+  @Test
+  void aGroupKeepsItsVersionOfPostgres() throws Exception {
+    Path shop = directory.resolve("shop");
+    assertThat(run("sql", "init", shop.toString(), "--postgresql=19")).isEqualTo(2);
+    assertThat(err).contains("15 to 18");
+
+    assertThat(run("sql", "init", shop.toString())).isZero();
+
+    assertThat(shop.resolve("sql.yaml"))
+        .content()
+        .contains("postgresql: " + PostgresInstallation.all().getLast().major());
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.sql.jdbc.LockstepDriver;
+import dev.lockstep.sql.server.engine.PostgresInstallation;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import dev.lockstep.sql.testkit.LocalSqlCluster;
 import java.io.IOException;
@@ -207,7 +208,7 @@ class SqlImportTest {
     assertThat(Commands.run("sql", "export", URL, file).out()).startsWith("Exported ");
     assertThat(Commands.run("sql", "export", URL, file).err()).contains("--force");
     String plain = PostgresServer.scratch().address();
-    String psql = PostgresServer.requireInstalled().resolve("psql").toString();
+    String psql = PostgresInstallation.require(null).bin().resolve("psql").toString();
     Programs.run(
         directory, psql, plain.substring("jdbc:".length()), "-v", "ON_ERROR_STOP=1", "-f", file);
     String script =

@@ -17,8 +17,10 @@ import java.util.Set;
  * founded, and where the founding replicas listen to sessions. Public, and the same for everybody.
  * A replica that has joined or moved listens {@link SessionMessage#PORT_OFFSET} ports above its
  * port for peers.
+ *
+ * @param postgresql the major version of the servers that replicas start; null if it names none
  */
-public record SqlClusterFile(String engine, List<Session> sessions) {
+public record SqlClusterFile(String engine, Integer postgresql, List<Session> sessions) {
   /** Its name. */
   public static final String NAME = "sql.yaml";
 
@@ -45,7 +47,9 @@ public record SqlClusterFile(String engine, List<Session> sessions) {
       sessions.add(new Session(each.integer("replica"), each.text("host"), each.port("port")));
       each.end();
     }
-    SqlClusterFile read = new SqlClusterFile(top.text("engine"), sessions);
+    SqlClusterFile read =
+        new SqlClusterFile(
+            top.text("engine"), top.has("postgresql") ? top.integer("postgresql") : null, sessions);
     top.end();
     read.check(file, cluster);
     return read;

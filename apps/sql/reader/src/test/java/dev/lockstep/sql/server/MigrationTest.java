@@ -80,7 +80,7 @@ class MigrationTest {
   private long transactions;
 
   private void start(boolean wasH2) throws Exception {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
+    assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
     engine = PostgresServer.scratch().engine();
     Verification.Checker checker = (id, bytes, signature) -> true;
     SqlService.Observer observer =

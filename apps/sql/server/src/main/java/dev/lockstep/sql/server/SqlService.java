@@ -161,7 +161,9 @@ public final class SqlService
     members = Members.numbered(replicas, verification.faults());
 
     database.setLocale(engine.control().locale());
-    trials = new TrialLoads(self, database.locale(), this::load, this::onError);
+    trials =
+        new TrialLoads(
+            self, engine.control().majorVersion(), database.locale(), this::load, this::onError);
     commands =
         new OrderedCommands(
             self, members, workspaces, settings, verification, outcomes, new Running());

@@ -94,6 +94,25 @@ class LoadabilityTest {
     }
   }
 
+  /** Before PostgreSQL 18, the server itself rejects all but the first. */
+  @Test
+  void aConstraintThatLeavesRowsUncheckedIsRefused() throws Exception {
+    define("create table t (id int primary key, n int)", "insert into t values (1, null), (2, 7)");
+
+    for (String constraint :
+        new String[] {
+          "check (n < 5) not valid",
+          "not null n not valid",
+          "check (n < 5) not enforced",
+          "foreign key (n) references t not enforced"
+        }) {
+      assertThat(failureOf("alter table t add constraint k " + constraint))
+          .as(constraint)
+          .isNotNull();
+    }
+    assertLoadsAsItIs();
+  }
+
   @Test
   void aValueThatWouldNotLoadIsRefusedInAnyTypeThatContainsIt() throws Exception {
     define(

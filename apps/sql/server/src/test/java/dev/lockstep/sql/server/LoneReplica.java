@@ -107,7 +107,7 @@ public final class LoneReplica implements AutoCloseable {
   }
 
   static PostgresServer startPostgres(Path folder) throws IOException {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
+    assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
     return PostgresServer.start(folder, 0);
   }
 

@@ -15,7 +15,7 @@ public final class Scratch {
   private Scratch() {}
 
   public static Engine engine() {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
+    assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
     try {
       return PostgresServer.scratch().engine();
     } catch (IOException e) {

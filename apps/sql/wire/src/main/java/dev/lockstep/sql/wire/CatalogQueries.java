@@ -71,7 +71,7 @@ final class CatalogQueries {
 
   /** The engine searches these catalogues before any schema, so their names mean nothing else. */
   static boolean isOne(Sql sql, Set<String> catalogues) throws SQLException {
-    if (!sql.word(0).matches("SELECT|WITH|[(]")) {
+    if (!sql.has(0, "SELECT") && !sql.has(0, "WITH") && !sql.has(0, "(")) {
       return false;
     }
     List<Integer> tables = tables(sql);

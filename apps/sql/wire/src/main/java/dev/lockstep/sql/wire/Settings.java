@@ -123,6 +123,11 @@ final class Settings {
   private final Set<String> warnings = new LinkedHashSet<>();
   private State state;
 
+  /** The last answer of {@link #scope()}, and the values that it was made of. */
+  private String scope = "";
+
+  private @Nullable Map<String, String> scoped;
+
   /** Applies the parameters of the startup message. Its user and database mean nothing. */
   Settings(Database database, Map<String, String> startup) throws SQLException {
     Map<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -312,7 +317,11 @@ final class Settings {
 
   /** What the group's sessions take as their schema. */
   String scope() throws SQLException {
-    return scope(state.current);
+    if (!state.current.equals(scoped)) {
+      scope = scope(state.current);
+      scoped = state.current;
+    }
+    return scope;
   }
 
   private String scope(Map<String, String> values) throws SQLException {

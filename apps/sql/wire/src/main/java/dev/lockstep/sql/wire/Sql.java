@@ -173,14 +173,23 @@ record Sql(List<Sql.Token> tokens) {
 
   /** Whether these words, separated by spaces, stand at the index. */
   boolean has(int index, String words) {
-    String[] each = words.split(" ");
-    return IntStream.range(0, each.length).allMatch(i -> word(index + i).equals(each[i]));
+    for (int at = index, from = 0; from < words.length(); at++) {
+      if (!is(at, Kind.WORD) && !is(at, Kind.SYMBOL)) {
+        return false;
+      }
+      String text = tokens.get(at).text;
+      int end = from + text.length();
+      if (!words.regionMatches(true, from, text, 0, text.length())
+          || (end < words.length() && words.charAt(end) != ' ')) {
+        return false;
+      }
+      from = end + 1;
+    }
+    return true;
   }
 
   boolean contains(String words) {
-    String first = words.split(" ")[0];
-    return IntStream.range(0, size())
-        .anyMatch(index -> tokens.get(index).text.equalsIgnoreCase(first) && has(index, words));
+    return IntStream.range(0, size()).anyMatch(index -> has(index, words));
   }
 
   /** What a token means: a name as the engine folds it, or a string without its quotes. */

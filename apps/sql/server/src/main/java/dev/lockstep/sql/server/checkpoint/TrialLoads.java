@@ -5,6 +5,7 @@ import dev.lockstep.sql.message.TrialLoad;
 import dev.lockstep.sql.server.Supervisor;
 import dev.lockstep.sql.server.engine.DatabaseLocale;
 import dev.lockstep.sql.server.engine.Engine;
+import dev.lockstep.sql.server.engine.PostgresInstallation;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import dev.lockstep.sql.server.state.FewThreads;
 import java.io.IOException;
@@ -47,6 +48,7 @@ public final class TrialLoads implements AutoCloseable {
   }
 
   private final int self;
+  private final int major;
   private final DatabaseLocale locale;
   private final Loader loader;
   private final ExecutorService thread;
@@ -59,8 +61,13 @@ public final class TrialLoads implements AutoCloseable {
   private @Nullable Engine scratch;
 
   public TrialLoads(
-      int self, DatabaseLocale locale, Loader loader, Thread.UncaughtExceptionHandler onError) {
+      int self,
+      int major,
+      DatabaseLocale locale,
+      Loader loader,
+      Thread.UncaughtExceptionHandler onError) {
     this.self = self;
+    this.major = major;
     this.locale = locale;
     this.loader = loader;
     thread =
@@ -153,12 +160,15 @@ public final class TrialLoads implements AutoCloseable {
         }
       }
       Path database = place.resolve("database");
-      if (PostgresServer.installed().isEmpty()) {
+      if (PostgresInstallation.find(major).isEmpty()) {
         keeper.accept(
             checkpoint); // none will ever be tried, and the kept commands must not fill the disk
       }
       TrialLoad result =
-          load(PostgresServer.start(database, 0, locale.name()).engine(), checkpoint);
+          load(
+              PostgresServer.start(PostgresInstallation.require(major), database, 0, locale.name())
+                  .engine(),
+              checkpoint);
       if (result.status() == TrialLoad.Status.LOADED) {
         keeper.accept(checkpoint);
       }

@@ -56,9 +56,7 @@ public final class Definitions {
     for (int i = 1; i < tokens.size(); i++) {
       Token token = tokens.get(i);
       checks |= token.is("CHECK");
-      if (checks
-          && token.depth() == 0
-          && (token.is("NOCHECK") || token.is("VALID") && tokens.get(i - 1).is("NOT"))) {
+      if (checks && token.depth() == 0 && token.is("VALID") && tokens.get(i - 1).is("NOT")) {
         throw new RefusedSql(
             "0A000",
             "a CHECK holds for all rows; mend those that break it, and add it without exception");

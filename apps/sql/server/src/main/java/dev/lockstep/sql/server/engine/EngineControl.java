@@ -113,6 +113,13 @@ public interface EngineControl {
   /** May be called before {@link Engine#clear}. */
   DatabaseLocale locale() throws SQLException;
 
+  /**
+   * Of the server. May be called before {@link Engine#clear}.
+   *
+   * @throws SQLException also if it is not supported
+   */
+  int majorVersion() throws SQLException;
+
   /** What the committee's transactions need. */
   PostgresWorkspaces workspaces();
 }

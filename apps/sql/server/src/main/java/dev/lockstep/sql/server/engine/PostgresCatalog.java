@@ -142,9 +142,11 @@ final class PostgresCatalog {
           WHERE t.tgenabled IN ('R', 'A') OR NOT t.tgisinternal AND t.tgconstraint <> 0
           UNION ALL
           SELECT 'constraint ' || k.conname || ' is not supported: an exclusion constraint must not'
-              || ' be DEFERRABLE, and a CHECK must hold for all rows', k.conrelid
+              || ' be DEFERRABLE, only a foreign key may be NOT VALID, and none may be NOT ENFORCED'
+              || ' or have a PERIOD', k.conrelid
           FROM pg_constraint k
-          WHERE k.contype = 'x' AND k.condeferrable OR k.contype = 'c' AND NOT k.convalidated
+          WHERE k.contype = 'x' AND k.condeferrable OR k.contype <> 'f' AND NOT k.convalidated
+            OR k.contype = 'f' AND (to_jsonb(k) ->> 'conenforced' = 'false' OR to_jsonb(k) ->> 'conperiod' = 'true')
           UNION ALL
           SELECT pg_describe_object(d.classid, d.objid, 0) || ' calls ' || p.proname
               || ', so stored rows might not load from a checkpoint later; constraints, indexes and'

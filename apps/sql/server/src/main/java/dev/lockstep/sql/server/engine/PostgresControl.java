@@ -301,6 +301,22 @@ final class PostgresControl implements EngineControl {
   }
 
   @Override
+  public int majorVersion() throws SQLException {
+    try (Connection connection = engine.connect()) {
+      int major = connection.getMetaData().getDatabaseMajorVersion();
+      if (!PostgresInstallation.isSupported(major)) {
+        throw new SQLException(
+            "the server runs PostgreSQL "
+                + major
+                + ", but Lockstep needs "
+                + PostgresInstallation.SUPPORTED,
+            "0A000");
+      }
+      return major;
+    }
+  }
+
+  @Override
   public DatabaseLocale locale() throws SQLException {
     return transaction(connection -> DatabaseLocale.ofPostgres(connection.jdbc()));
   }

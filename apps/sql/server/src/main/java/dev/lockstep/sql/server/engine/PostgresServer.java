@@ -40,15 +40,6 @@ import org.slf4j.LoggerFactory;
 public final class PostgresServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PostgresServer.class);
 
-  /** Where distributions put it. */
-  private static final Path ROOT = Path.of("/usr/lib/postgresql");
-
-  /** Says how to install it. */
-  public static final String NOT_INSTALLED =
-      "PostgreSQL is not installed here: neither "
-          + ROOT
-          + " nor the PATH has initdb and pg_ctl; install it (on Debian: apt-get install postgresql), or give addresses of databases";
-
   /** PostgreSQL refuses to run as root, so root runs it as this user. */
   private static final String SERVICE_USER = "postgres";
 
@@ -56,9 +47,6 @@ public final class PostgresServer implements AutoCloseable {
 
   /** Who does what clients send. A superuser could read files and run programs. */
   private static final String USER = "lockstep";
-
-  /** The first version in which others than superusers may switch foreign keys off. */
-  private static final int GRANTS_SETTINGS = 15;
 
   /**
    * Whatever way a statement finds to a function that may answer differently each time, it fails.
@@ -100,31 +88,6 @@ public final class PostgresServer implements AutoCloseable {
     this.password = password;
   }
 
-  /** Where the programs of the newest installed version are. */
-  public static Optional<Path> installed() {
-    List<Path> found = new ArrayList<>();
-    if (Files.isDirectory(ROOT)) {
-      try (Stream<Path> versions = Files.list(ROOT)) {
-        versions
-            .filter(version -> version.getFileName().toString().matches("[0-9]+"))
-            .sorted((one, other) ->
-                Integer.compare(
-                    Integer.parseInt(other.getFileName().toString()),
-                    Integer.parseInt(one.getFileName().toString())))
-            .forEach(version -> found.add(version.resolve("bin")));
-      } catch (IOException e) {
-        return Optional.empty();
-      }
-    }
-    for (String path : System.getenv().getOrDefault("PATH", "").split(":")) {
-      found.add(Path.of(path));
-    }
-    return found.stream()
-        .filter(each -> Files.isExecutable(each.resolve("initdb")))
-        .filter(each -> Files.isExecutable(each.resolve("pg_ctl")))
-        .findFirst();
-  }
-
   /**
    * Makes and starts a server. What was in the folder is removed, and a server that still runs
    * there is stopped.
@@ -141,12 +104,19 @@ public final class PostgresServer implements AutoCloseable {
   /** The same with a locale of this machine for sorting text and changing its case. */
   public static PostgresServer start(Path folder, int wantedPort, String locale)
       throws IOException {
+    return start(PostgresInstallation.require(null), folder, wantedPort, locale);
+  }
+
+  /** The same with one of several installed versions. */
+  public static PostgresServer start(
+      PostgresInstallation programs, Path folder, int wantedPort, String locale)
+      throws IOException {
     int port = wantedPort == 0 ? freePort() : wantedPort;
-    Path bin = requireInstalled();
+
     byte[] secret = new byte[18];
     new SecureRandom().nextBytes(secret);
     PostgresServer server =
-        new PostgresServer(bin, place(folder), port, HexFormat.of().formatHex(secret));
+        new PostgresServer(programs.bin(), place(folder), port, HexFormat.of().formatHex(secret));
     server.removeOld();
     try {
       server.initialise(locale);
@@ -160,12 +130,7 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   public static boolean isInstalled() {
-    return installed().isPresent();
-  }
-
-  /** Like {@link #installed}, but fails with a sentence that says how to install it. */
-  public static Path requireInstalled() throws IOException {
-    return installed().orElseThrow(() -> new IOException(NOT_INSTALLED));
+    return PostgresInstallation.find(null).isPresent();
   }
 
   /** A new database for tests, which closing drops. */
@@ -205,7 +170,8 @@ public final class PostgresServer implements AutoCloseable {
 
   /** Stops the server that was started with a folder, if one runs, and removes its files. */
   public static void discard(Path folder) {
-    installed().ifPresent(bin -> new PostgresServer(bin, place(folder), 0, "").close());
+    PostgresInstallation.find(null)
+        .ifPresent(any -> new PostgresServer(any.bin(), place(folder), 0, "").close());
   }
 
   private static int freePort() throws IOException {
@@ -402,10 +368,7 @@ public final class PostgresServer implements AutoCloseable {
     try (Connection connection = new Driver().connect(url("template1"), properties);
         Statement statement = connection.createStatement()) {
       statement.execute("CREATE USER " + USER + " PASSWORD '" + password + "'");
-      statement.execute(
-          connection.getMetaData().getDatabaseMajorVersion() >= GRANTS_SETTINGS
-              ? "GRANT SET ON PARAMETER session_replication_role TO " + USER
-              : "ALTER USER " + USER + " SUPERUSER");
+      statement.execute("GRANT SET ON PARAMETER session_replication_role TO " + USER);
       statement.execute(REVOKE_VOLATILE);
 
       statement.execute("CREATE DATABASE " + DATABASE + " OWNER " + USER);

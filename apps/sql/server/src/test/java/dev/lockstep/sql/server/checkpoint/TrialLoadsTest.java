@@ -7,6 +7,7 @@ import dev.lockstep.api.ServiceHost;
 import dev.lockstep.sql.message.TrialLoad;
 import dev.lockstep.sql.server.LoneReplica;
 import dev.lockstep.sql.server.engine.DatabaseLocale;
+import dev.lockstep.sql.server.engine.PostgresInstallation;
 import dev.lockstep.testsupport.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -85,7 +86,11 @@ class TrialLoadsTest {
     Path obstacle = Files.createFile(folder.resolve("file"));
     try (TrialLoads trials =
         new TrialLoads(
-            0, DatabaseLocale.C, (engine, file) -> {}, Thread.currentThread().getThreadGroup())) {
+            0,
+            PostgresInstallation.require(null).major(),
+            DatabaseLocale.C,
+            (engine, file) -> {},
+            Thread.currentThread().getThreadGroup())) {
       trials.open(obstacle.resolve("trial"));
       awaitEnd(trials, 1);
       assertThat(trials.warnings()).singleElement().asString().contains("cannot make a trial load");

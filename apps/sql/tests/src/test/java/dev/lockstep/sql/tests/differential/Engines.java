@@ -24,7 +24,7 @@ final class Engines implements AutoCloseable {
 
   /** Skips the calling test if PostgreSQL is not installed. */
   Engines(Path folder) {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
+    assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
 
     this.folder = folder;
     // A long run that is interrupted must not leave servers behind.

@@ -89,7 +89,7 @@ final class Front implements AutoCloseable {
   Front(Path folder, LocalSqlCluster.Builder group, String options)
       throws IOException, SQLException {
     this.options = options;
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
+    assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
     this.folder = folder;
     cluster = group.engine(this::engine).start();
     server =
