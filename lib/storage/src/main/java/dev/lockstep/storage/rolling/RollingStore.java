@@ -37,7 +37,7 @@ public final class RollingStore implements SortedStore {
   private static final int PREFETCHED_KEYS = 2048;
   private static final int PREFETCHED_BYTES = 2 << 20;
 
-  private sealed interface Undo {}
+  sealed interface Undo {}
 
   private record Written(Change change, @Nullable Change before) implements Undo {}
 
@@ -53,7 +53,7 @@ public final class RollingStore implements SortedStore {
   private final List<Mark> marks = new ArrayList<>();
 
   /** What happened since the oldest mark. A set that is sealed in here is not submitted yet. */
-  private final List<Undo> undo = new ArrayList<>();
+  private final List<Undo> undo;
 
   /** Holds back what a service writes in its constructor, until there is a place for it. */
   private final Mark unattached;
@@ -87,7 +87,13 @@ public final class RollingStore implements SortedStore {
    * An empty store, which keeps all writes on the heap until it is {@linkplain #attach attached}.
    */
   public RollingStore(int pieceBytes) {
+    this(pieceBytes, new ArrayList<>());
+  }
+
+  /** The same with an empty list for its steps, whose work a test can count. */
+  RollingStore(int pieceBytes, List<Undo> undo) {
     this.pieceBytes = pieceBytes;
+    this.undo = undo;
     writer =
         new SegmentWriter(heapQueue(pieceBytes), Environment.SYSTEM, Runnable::run, failure -> {});
     unattached = mark();

@@ -9,10 +9,12 @@ import dev.lockstep.api.SortedStore;
 import dev.lockstep.protocol.bytes.Digest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +47,40 @@ class RollingStoreTest {
       }
     }
     assertThat(second.checkpoint()).isEqualTo(first.checkpoint());
+  }
+
+  /** Counts the steps that removals shift towards its start. */
+  @NullMarked
+  private static final class ShiftedSteps extends ArrayList<RollingStore.Undo> {
+    private static final long serialVersionUID = 1L;
+
+    private long shifted;
+
+    @Override
+    protected void removeRange(int from, int to) {
+      shifted += size() - to;
+      super.removeRange(from, to);
+    }
+  }
+
+  /** As in a migration, which would otherwise take quadratic time. */
+  @Test
+  void aWriteUnderAMarkDoesNotShiftTheEarlierOnes() {
+    int writes = 1000;
+    ShiftedSteps steps = new ShiftedSteps();
+    RollingStore store = new RollingStore(PIECE, steps);
+    store.attach(first.queue, Runnable::run, first.failures::add);
+
+    store.atomically(() -> {
+      for (int i = 0; i < writes; i++) {
+        store.put(key(i), key(i));
+      }
+      assertThat(steps).hasSizeGreaterThanOrEqualTo(writes);
+      return store;
+    });
+
+    assertThat(steps).isEmpty();
+    assertThat(steps.shifted).isLessThanOrEqualTo(writes);
   }
 
   @Test
