@@ -11,7 +11,7 @@ public interface LedgerReserve {
   /** How far a command's entry may exceed the quota. */
   enum Claim {
     NONE,
-    /** By a reserve, which all such commands share. */
+    /** By a reserve for all such commands, of which one client gets at most half. */
     RESERVE,
     /** By any amount. The service's state must bound how many such commands there can be. */
     ALWAYS

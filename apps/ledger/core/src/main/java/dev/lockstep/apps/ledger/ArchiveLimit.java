@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -22,6 +23,7 @@ final class ArchiveLimit {
   private static final int RESERVE_PART = 8;
   private static final int NUMBERS_BYTES = 2 * Long.BYTES;
 
+  private final ReserveShares shares = new ReserveShares();
   private long serial;
   private volatile long bytes;
 
@@ -38,9 +40,13 @@ final class ArchiveLimit {
     return usedBytes <= bytes;
   }
 
-  /** The same for a call that may use the reserve beyond the quota. */
-  boolean reserveAllows(long usedBytes) {
-    return usedBytes - bytes <= bytes / RESERVE_PART;
+  /** Gives a client's entry room in the reserve beyond the quota, if its share allows that. */
+  boolean takeReserve(UUID client, long usedBytes, long entryBytes) {
+    return shares.take(client, entryBytes, bytes / RESERVE_PART - (usedBytes - bytes));
+  }
+
+  ReserveShares shares() {
+    return shares;
   }
 
   /** Whether the last call would still not fit, or none would. Any thread. */
@@ -72,6 +78,7 @@ final class ArchiveLimit {
           && approvals.isApproved(Operation.SET_QUOTA.withNumbers(serial + 1, next), approval)) {
         serial++;
         bytes = next;
+        shares.clear();
         return LedgerBatch.withNumber(serial, new byte[0]);
       }
     }

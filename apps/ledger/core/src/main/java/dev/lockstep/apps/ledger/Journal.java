@@ -28,10 +28,13 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class Journal implements AutoCloseable {
-  private static final int VERSION = 1;
+  static final int VERSION = 1;
 
   /** The auditors follow the quota. */
-  private static final int VERSION_WITH_AUDITORS = 2;
+  static final int VERSION_WITH_AUDITORS = 2;
+
+  /** The {@link ReserveShares} follow the auditors. */
+  static final int VERSION_WITH_SHARES = 3;
 
   private static final long FIRST_RETRY_MILLIS = 250;
   private static final long LAST_RETRY_MILLIS = 8_000;
@@ -39,12 +42,12 @@ final class Journal implements AutoCloseable {
   private static final long STALLED_REPLAY_MILLIS = 5_000;
 
   /** The replicated state, as it starts a snapshot. */
-  record State(long size, long commandBytes, byte[] frontier, boolean withAuditors) {
-    static final State EMPTY = new State(0, 0, new byte[0], false);
+  record State(long size, long commandBytes, byte[] frontier, int version) {
+    static final State EMPTY = new State(0, 0, new byte[0], VERSION);
 
     void writeTo(OutputStream stream) throws IOException {
       DataOutputStream out = new DataOutputStream(stream);
-      out.writeByte(withAuditors ? VERSION_WITH_AUDITORS : VERSION);
+      out.writeByte(version);
       out.writeLong(size);
       out.writeLong(commandBytes);
       out.write(frontier);
@@ -55,14 +58,14 @@ final class Journal implements AutoCloseable {
       int version = in.readUnsignedByte();
       long size = in.readLong();
       long commandBytes = in.readLong();
-      if ((version != VERSION && version != VERSION_WITH_AUDITORS)
+      if (version < VERSION || version > VERSION_WITH_SHARES
           || !Frontier.isSize(size)
           || commandBytes < 0) {
         throw new IOException("this is not the snapshot of a ledger, or one of a newer release");
       }
       byte[] frontier = new byte[Frontier.encodedBytes(size)];
       in.readFully(frontier);
-      return new State(size, commandBytes, frontier, version == VERSION_WITH_AUDITORS);
+      return new State(size, commandBytes, frontier, version);
     }
   }
 
@@ -119,7 +122,7 @@ final class Journal implements AutoCloseable {
       return false;
     }
     if (size > signed().size()) {
-      signed().remember(state(false));
+      signed().remember(state(VERSION));
     }
     return true;
   }
@@ -202,8 +205,8 @@ final class Journal implements AutoCloseable {
     usedBytes = frontier.size() * Entry.BYTES + bytes;
   }
 
-  synchronized State state(boolean withAuditors) {
-    return new State(frontier.size(), commandBytes, frontier.encode(), withAuditors);
+  synchronized State state(int version) {
+    return new State(frontier.size(), commandBytes, frontier.encode(), version);
   }
 
   synchronized void restore(State state) {
@@ -347,7 +350,7 @@ final class Journal implements AutoCloseable {
     }
     checkWanted = false;
     if (signed().isUnrecorded()) {
-      signed().remember(state(false));
+      signed().remember(state(VERSION));
       notifyAll();
     }
     return new Frontier(frontier.size(), frontier.encode());

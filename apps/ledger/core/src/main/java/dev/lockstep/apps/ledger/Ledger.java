@@ -304,7 +304,8 @@ public sealed class Ledger
   @Override
   public Snapshot snapshot() {
     LedgerAuditors named = auditors.current();
-    Journal.State own = journal.state(named.serial() > 0);
+    byte[] shares = limit.shares().encode();
+    Journal.State own = journal.state(snapshotVersion());
     Snapshot quota = limit.snapshot();
     Snapshot rest = state.snapshot();
     Thread executing = Thread.currentThread();
@@ -317,8 +318,11 @@ public sealed class Ledger
         journal.sync(); // the log is truncated behind this checkpoint, and cannot rewrite it then
         own.writeTo(out);
         quota.writeTo(out);
-        if (own.withAuditors()) {
+        if (own.version() >= Journal.VERSION_WITH_AUDITORS) {
           out.write(named.encode());
+        }
+        if (own.version() >= Journal.VERSION_WITH_SHARES) {
+          out.write(shares);
         }
         rest.writeTo(out);
       }
@@ -330,12 +334,21 @@ public sealed class Ledger
     };
   }
 
+  /** The oldest that holds the state, so that earlier releases write the same bytes. */
+  private int snapshotVersion() {
+    if (!limit.shares().isEmpty()) {
+      return Journal.VERSION_WITH_SHARES;
+    }
+    return auditors.current().serial() > 0 ? Journal.VERSION_WITH_AUDITORS : Journal.VERSION;
+  }
+
   @Override
   public void restore(InputStream in) throws IOException {
     Journal.State own = Journal.State.read(in);
     journal.restore(own);
     limit.restore(in);
-    auditors.restore(in, own.withAuditors());
+    auditors.restore(in, own.version() >= Journal.VERSION_WITH_AUDITORS);
+    limit.shares().restore(in, own.version() >= Journal.VERSION_WITH_SHARES);
     state.restore(in);
   }
 

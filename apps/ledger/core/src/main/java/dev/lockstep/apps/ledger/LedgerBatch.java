@@ -138,7 +138,7 @@ final class LedgerBatch {
     executeGroup(); // a claim depends on the service's state
     return switch (inner.claim(command, context)) {
       case NONE -> false;
-      case RESERVE -> limit.reserveAllows(entries.usedBytes() + entryBytes);
+      case RESERVE -> limit.takeReserve(context.client(), entries.usedBytes(), entryBytes);
       case ALWAYS -> true;
     };
   }

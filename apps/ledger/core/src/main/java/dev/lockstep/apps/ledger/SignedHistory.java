@@ -74,7 +74,7 @@ final class SignedHistory {
         }
         commandBytes = last.commandOffset();
       }
-      return new Journal.State(size, commandBytes, tree().frontierAt(size), false);
+      return new Journal.State(size, commandBytes, tree().frontierAt(size), Journal.VERSION);
     } catch (UncheckedIOException gap) {
       // Nothing was signed under the new origin yet, and a backup may be the last one there is.
       LOG.warn("the restored ledger is not compared with the signed one: {}", gap.getMessage());

@@ -4,6 +4,7 @@ import static dev.lockstep.apps.ledger.Tally.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.api.LedgerReserve;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.RequestVerifier;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -186,6 +188,45 @@ class LedgerTest {
     fill(1);
     assertThat(batch(Operation.QUOTA.withNumbers())[0])
         .isEqualTo(ByteBuffer.allocate(24).putLong(1).putLong(249).putLong(249).array());
+  }
+
+  @NullMarked
+  private static final class Reserved extends Tally implements LedgerReserve {
+    @Override
+    public Claim claim(byte[] command, MessageContext context) {
+      return Claim.RESERVE;
+    }
+  }
+
+  /** How many of 100 calls of that client get an entry. */
+  private long admitted(UUID client) {
+    long before = size();
+    ledger.executeOrdered(
+        Collections.nCopies(100, bytes("abcd")).toArray(byte[][]::new),
+        contexts.batch(Collections.nCopies(100, client)));
+    return size() - before;
+  }
+
+  @Test
+  void aClientLeavesHalfOfTheReserveToOthersUntilTheQuotaChanges() throws IOException {
+    ledger.close();
+    // Room for 64 entries, and for 8 in the reserve.
+    try (TestHost small = new TestHost(Map.of(LedgerQuota.PARAMETER, "16000B"))) {
+      ledger = Ledger.around(small, new Reserved());
+      assertThat(admitted(AUDITOR)).isEqualTo(64 + 4);
+      byte[] saved = snapshot();
+      ledger.close();
+      ledger = Ledger.around(small, new Reserved());
+      ledger.restore(new ByteArrayInputStream(saved));
+      assertThat(snapshot()).isEqualTo(saved);
+      assertThat(admitted(AUDITOR)).isZero();
+      assertThat(admitted(new UUID(1, 1))).isEqualTo(2);
+
+      ledger.setApprovals(Arrays::equals);
+      byte[] head = Operation.SET_QUOTA.withNumbers(1, 20_000);
+      batch(ByteBuffer.allocate(48).put(head).put(head).array());
+      assertThat(admitted(AUDITOR)).isEqualTo(10 + 5);
+    }
   }
 
   /** Entries and snapshots are stored and signed, so their bytes must never change. */

@@ -96,6 +96,8 @@ class SecretCommandsTest extends GroupTest {
 
     repeatUntilFull("secret get @g/client-bob db/root");
     repeatUntilFull("secret revoke @g/client-bob db/root client");
+    assertThat(get("@g")).as("one reader cannot use up the reserve").isEqualTo(VALUE);
+    repeatUntilFull("secret get @g db/root");
     group.ok("secret revoke @g db/root bob");
     group.ok("secret delete @g other");
     // Only what has an effect passes, so the state bounds these entries.
