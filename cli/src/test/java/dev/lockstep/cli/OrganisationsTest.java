@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.cli.fixtures.GroupTest;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -120,6 +121,30 @@ class OrganisationsTest extends GroupTest {
 
     restore("@backup", "--forget-later-revocations");
     group.ok("kv put @g/client-alice a 1");
+  }
+
+  @Test
+  void aRestoreRefusesRevocationsThatAreOlderThanAnyStateThatItSees() throws IOException {
+    revokeAfterBackup();
+    for (int value = 0; value < 4; value++) {
+      group.ok("kv put @g a " + value);
+    }
+    group.ok("backup @g/replica-0 @later");
+    group.ok("down @g");
+    Path file = group.path("g/revoked-clients");
+    String complete = Files.readString(file);
+    Files.writeString(file, "");
+
+    assertThat(group.refused("restore @backup @g --forget-later-decisions --set-aside"))
+        .contains("revoked-clients is out of date", "replica-0", "--forget-later-revocations");
+
+    loseData(0);
+    assertThat(group.refused("restore @later @g --forget-later-decisions"))
+        .contains("revoked-clients is out of date", group.path("later").toString());
+
+    Files.writeString(file, complete);
+    restore("@later", "");
+    group.refused("kv put @g/client-alice a 1 --timeout 2");
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Organisations;
 import dev.lockstep.config.RevokedClients;
 import dev.lockstep.protocol.bytes.DecodeException;
+import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.replica.checkpoint.HostPart;
 import dev.lockstep.protocol.view.View;
@@ -17,8 +18,10 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
@@ -36,14 +39,38 @@ record LaterRevocations(List<ClientId> carried, int left) {
   /** A restore takes at most this part of those that are free, so the policy can still grow. */
   private static final int PART = 4;
 
-  /** Each replica keeps the file, so a folder without it cannot tell whom organisations revoked. */
-  static void requireKnown(ClusterDirectory target, View today) throws IOException {
+  /**
+   * Each replica keeps the file. A folder without it cannot tell whom organisations revoked, and
+   * neither can one whose file is older than a backup, or than the data that a restore discards.
+   */
+  static void requireKnown(
+      ClusterDirectory target, View today, List<Backup> backups, List<RestoreTarget> replicas)
+      throws IOException {
     Path file = target.path().resolve(RevokedClients.FILE);
-    if (Organisations.areIn(today) && !Files.exists(file)) {
-      throw new IOException(
-          "nothing was restored: without %s, clients that were revoked after the backup would get their rights back. Copy that file from the machine of a replica that ran until the end, or start and stop a replica that has its data. If all are lost, give --forget-later-revocations, and name the clients that you know of with --revoke"
-              .formatted(file));
+    if (!Organisations.areIn(today)) {
+      return;
+    } else if (!Files.exists(file)) {
+      throw unknown(file + " is missing");
     }
+    Map<Path, Revocations> seen = new LinkedHashMap<>();
+    for (Backup backup : backups) {
+      seen.put(backup.path(), inCheckpoint(backup));
+    }
+    for (RestoreTarget replica : replicas) {
+      seen.put(replica.data(), inData(replica));
+    }
+    Set<ClientId> listed = RevokedClients.read(file);
+    for (Map.Entry<Path, Revocations> each : seen.entrySet()) {
+      if (!listed.containsAll(each.getValue().describe().keySet())) {
+        throw unknown(file + " is out of date: it lacks a revocation in " + each.getKey());
+      }
+    }
+  }
+
+  private static IOException unknown(String reason) {
+    return new IOException(
+        "nothing was restored, because %s. Clients that were revoked after the backup could get their rights back. Copy that file from the machine of a replica that ran until the end, or start and stop a replica that has its data. If all are lost, give --forget-later-revocations, and name the clients that you know of with --revoke"
+            .formatted(reason));
   }
 
   /** The organisations take turns, so that one with many cannot push out those of another. */
@@ -66,14 +93,26 @@ record LaterRevocations(List<ClientId> carried, int left) {
     return new LaterRevocations(List.copyOf(all.subList(0, count)), all.size() - count);
   }
 
+  /** Lost or damaged data, which is a reason for restores, says nothing. */
+  private static Revocations inData(RestoreTarget replica) {
+    try {
+      return inCheckpoint(replica.data(), replica.replica().cluster().clusterDigest());
+    } catch (IOException unreadable) {
+      return Revocations.NONE;
+    }
+  }
+
   private static Revocations inCheckpoint(Backup backup) throws IOException {
-    try (CheckpointReader newest =
-        CheckpointStore.readNewest(backup.state(), backup.cluster().clusterDigest())) {
+    return inCheckpoint(backup.state(), backup.cluster().clusterDigest());
+  }
+
+  private static Revocations inCheckpoint(Path state, Digest cluster) throws IOException {
+    try (CheckpointReader newest = CheckpointStore.readNewest(state, cluster)) {
       return newest == null
           ? Revocations.NONE
           : GovernanceState.in(HostPart.in(newest.manifest().head())).state().revocations();
     } catch (DecodeException e) {
-      throw new IOException("the checkpoint in " + backup.path() + " cannot be read", e);
+      throw new IOException("the checkpoint in " + state + " cannot be read", e);
     }
   }
 }

@@ -102,7 +102,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--forget-later-revocations",
       description =
-          "Restore although DIR/revoked-clients is lost. Clients that their organisations have revoked since the backup get their rights back, unless --revoke names them.")
+          "Restore although DIR/revoked-clients is lost or out of date. Clients that their organisations have revoked since the backup get their rights back, unless --revoke names them.")
   private boolean forgetsRevocations;
 
   @Mixin private RestoreOptions changes;

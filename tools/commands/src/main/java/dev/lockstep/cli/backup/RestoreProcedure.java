@@ -149,7 +149,7 @@ final class RestoreProcedure {
     out.flush();
     requireVouched(provenance, saved);
     if (begins && !choices.forgetsRevocations()) {
-      LaterRevocations.requireKnown(target, today);
+      LaterRevocations.requireKnown(target, today, given, here);
     }
     if (choices.isDryRun() || !choices.confirmed()) {
       sayData(here, plan, "would go");
