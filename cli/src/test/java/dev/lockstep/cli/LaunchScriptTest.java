@@ -44,8 +44,9 @@ class LaunchScriptTest {
 
   private List<String> started(Path file, String command, Map<String, String> environment)
       throws Exception {
-    ProcessBuilder script =
-        new ProcessBuilder("bash", file.toString(), command, "two words").redirectErrorStream(true);
+    ProcessBuilder script = new ProcessBuilder("bash", file.toString()).redirectErrorStream(true);
+    script.command().addAll(List.of(command.split(" ")));
+    script.command().add("two words");
     script.directory(folder.toFile());
     script.environment().keySet().removeIf(name -> name.matches(".*JAVA.*_OPT(ION)?S"));
     script.environment().put("JAVA_HOME", folder.resolve("java").toString());
@@ -122,6 +123,7 @@ class LaunchScriptTest {
       assertThat(started(command, Map.of())).contains(options);
     }
     assertThat(started("gateway", Map.of())).doesNotContain(options);
+    assertThat(started("kv load", Map.of())).doesNotContain(options);
   }
 
   @Test

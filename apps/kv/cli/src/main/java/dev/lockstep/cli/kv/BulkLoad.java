@@ -6,6 +6,7 @@ import dev.lockstep.report.ProgressBar;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -13,6 +14,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Writes the records of a file to a service: many at a time, so that it is quick, but never more
@@ -22,6 +24,7 @@ import java.util.function.Supplier;
 final class BulkLoad {
   private static final int IN_FLIGHT_MAX = 256;
   private static final int SHORT_IN_FLIGHT_MAX = 4000;
+  private static final int BURSTS_IN_FLIGHT = 2;
 
   private BulkLoad() {}
 
@@ -52,6 +55,40 @@ final class BulkLoad {
   }
 
   /**
+   * Passes records on in bursts. At the pace of a parser, each few calls would wake the network's
+   * thread and pay for an instance.
+   */
+  @NullMarked
+  private static final class Bursts<T> implements RecordType.Sink<T> {
+    private record Held<T>(long line, T record) {}
+
+    private final RecordType.Sink<T> next;
+    private final int size;
+    private final List<Held<T>> held = new ArrayList<>();
+
+    Bursts(RecordType.Sink<T> next, int size) {
+      this.next = next;
+      this.size = size;
+    }
+
+    @Override
+    public boolean accept(long line, T record) throws InterruptedException {
+      held.add(new Held<>(line, record));
+      return held.size() < size || flush();
+    }
+
+    /** Returns whether to continue. If not, the remaining records are dropped. */
+    boolean flush() throws InterruptedException {
+      boolean goesOn = true;
+      for (Held<T> each : held) {
+        goesOn = goesOn && next.accept(each.line, each.record);
+      }
+      held.clear();
+      return goesOn;
+    }
+  }
+
+  /**
    * Loads a file, and stops at the first record that fails.
    *
    * @param bar where to draw a progress bar; null for none
@@ -68,28 +105,30 @@ final class BulkLoad {
     AtomicLong loaded = new AtomicLong();
     AtomicLong records = new AtomicLong();
     ProgressBar progress = bar == null ? null : new ProgressBar(bar, checked.records());
+    RecordType.Sink<T> writer =
+        (line, record) -> {
+          for (Supplier<CompletableFuture<?>> call : target.calls(record)) {
+            room.acquire();
+            call.get()
+                .whenComplete((reply, problem) -> {
+                  if (problem == null) {
+                    loaded.incrementAndGet();
+                  } else {
+                    failure.accumulateAndGet(new Failure(line, problem), Failure::first);
+                  }
+                  room.release();
+                });
+          }
+          records.incrementAndGet();
+          if (progress != null) {
+            progress.update(records.get(), loaded.get());
+          }
+          return failure.get() == null;
+        };
     try {
-      file.read(
-          checked,
-          (line, record) -> {
-            for (Supplier<CompletableFuture<?>> call : target.calls(record)) {
-              room.acquire();
-              call.get()
-                  .whenComplete((reply, problem) -> {
-                    if (problem == null) {
-                      loaded.incrementAndGet();
-                    } else {
-                      failure.accumulateAndGet(new Failure(line, problem), Failure::first);
-                    }
-                    room.release();
-                  });
-            }
-            records.incrementAndGet();
-            if (progress != null) {
-              progress.update(records.get(), loaded.get());
-            }
-            return failure.get() == null;
-          });
+      Bursts<T> bursts = new Bursts<>(writer, inFlight / BURSTS_IN_FLIGHT);
+      file.read(checked, bursts);
+      bursts.flush();
     } finally {
       // Also when the file is at fault: nothing stays under way.
       room.acquire(inFlight);

@@ -44,8 +44,20 @@ final class FormulaEscape {
 
   /** Whether the cells are those of {@link #header}, in any case and order. */
   static boolean isHeader(RecordType<?> type, List<String> cells) {
+    if (!hasMark(cells)) {
+      return false; // asked for every row
+    }
     List<String> filled = cells.stream().filter(cell -> !cell.isEmpty()).toList();
     List<String> header = header(type);
     return filled.size() == header.size() && DelimitedReader.names(filled).containsAll(header);
+  }
+
+  private static boolean hasMark(List<String> cells) {
+    for (String cell : cells) {
+      if (cell.contains(MARK)) {
+        return true;
+      }
+    }
+    return false;
   }
 }
