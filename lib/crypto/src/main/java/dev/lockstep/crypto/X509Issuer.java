@@ -171,7 +171,7 @@ final class X509Issuer {
       throws IOException {
     byte[] statement = {1, 2, 3};
     try {
-      Signature signature = Signature.getInstance(SIGNATURE);
+      Signature signature = Signature.getInstance(SIGNATURE, SignatureProvider.best().provider());
       signature.initSign(key);
       signature.update(statement);
       byte[] signed = signature.sign();
