@@ -6,11 +6,13 @@ import dev.lockstep.cli.growth.Rig;
 import dev.lockstep.cli.growth.Scenario;
 import dev.lockstep.client.GroupManager;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -73,18 +75,24 @@ public final class Growth {
 
   private static void age(Rig rig) throws Exception {
     Path group = rig.folder().resolve("g");
-    GroupManager manager =
-        new GroupManager(
-            ClientFolders.open(group).cluster(),
-            rig.proxy(),
-            List.of(ManagerKey.load(group.resolve("manager/key.pem"))));
-    ServiceProxy proxy = rig.proxy();
+    ManagerKey key = ManagerKey.load(group.resolve("manager/key.pem"));
     for (int i = 1; i <= VIEW_CHANGES; i++) {
       byte[] client = new byte[16];
       Arrays.fill(client, (byte) i);
+      revoke(ClientFolders.open(group), key, new Bytes(client));
+    }
+    rig.down();
+    rig.lockstep("up g");
+  }
+
+  /** On connections of its own, because replicas slow down one that keeps asking for views. */
+  private static void revoke(ClientDirectory folder, ManagerKey key, Bytes client)
+      throws InterruptedException, ExecutionException {
+    try (ServiceProxy proxy = ClientFolders.connect(folder, Duration.ofSeconds(PATIENCE_SECONDS))) {
+      GroupManager manager = new GroupManager(folder.cluster(), proxy, List.of(key));
       FutureTask<View> next =
-          new FutureTask<>(() ->
-              manager.change(change -> change.withRevoked(new Bytes(client)), PATIENCE_SECONDS));
+          new FutureTask<>(
+              () -> manager.change(change -> change.withRevoked(client), PATIENCE_SECONDS));
       Thread.ofVirtual().start(next);
       // A view begins some instances later, for which an idle group would take a second.
       while (!next.isDone()) {
@@ -93,7 +101,5 @@ public final class Growth {
       }
       next.get();
     }
-    rig.down();
-    rig.lockstep("up g");
   }
 }
