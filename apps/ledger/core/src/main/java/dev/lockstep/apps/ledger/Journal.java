@@ -58,7 +58,8 @@ final class Journal implements AutoCloseable {
       int version = in.readUnsignedByte();
       long size = in.readLong();
       long commandBytes = in.readLong();
-      if (version < VERSION || version > VERSION_WITH_SHARES
+      if (version < VERSION
+          || version > VERSION_WITH_SHARES
           || !Frontier.isSize(size)
           || commandBytes < 0) {
         throw new IOException("this is not the snapshot of a ledger, or one of a newer release");
