@@ -164,7 +164,8 @@ public final class EmptyRanges {
         }
       }
       byte[] key = found == null ? null : found.key();
-      if (passed >= TOMBSTONES_PER_RANGE || skipped > 1) {
+      // Making a known range longer adds none, so one tombstone is enough for that.
+      if (passed >= (skipped == 0 ? TOMBSTONES_PER_RANGE : 1) || skipped > 1) {
         byte[] below = backward ? key : previous;
         byte[] above = backward ? previous : key;
         add(

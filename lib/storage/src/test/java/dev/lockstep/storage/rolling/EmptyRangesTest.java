@@ -64,7 +64,7 @@ class EmptyRangesTest {
       store.delete(key(scan(store, null, null, backward, 2).get(1)));
     }
     assertThat(scan(store, null, null, false, 2)).containsExactly(backward ? jobs - 1 : 0);
-    assertThat(indexReads).isLessThan(30L * jobs);
+    assertThat(indexReads).isLessThan(6L * jobs);
   }
 
   @Test
