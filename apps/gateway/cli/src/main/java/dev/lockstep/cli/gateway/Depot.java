@@ -48,9 +48,11 @@ public interface Depot {
   /** Sets timers that are due. */
   void ring(Span ids);
 
-  /** Whether that timer has fired. */
-  @Read
-  boolean hasRung(long id);
+  /**
+   * The timer that has fired last. Asking for a timer itself would fire it ahead of the others. As
+   * a command, this also has the next portion fired.
+   */
+  long lastRung();
 
   long announce(String text);
 
@@ -65,7 +67,8 @@ public interface Depot {
     private final StoredMap<Long, Item> items = map("items", Long.class, Item.class);
     private final StoredMap<Long, Long> jobs = map("jobs", Long.class, Long.class);
     private final StoredMap<Long, Secret> secrets = map("secrets", Long.class, Secret.class);
-    private final Timers<Long> timers = timers("timers", Long.class, id -> {});
+    private final StoredMap<Long, Long> rung = map("rung", Long.class, Long.class);
+    private final Timers<Long> timers = timers("timers", Long.class, id -> rung.put(0L, id));
     private final EventLog<String> news = eventLog("news", String.class, 10_000, any -> true);
 
     record Secret(Sealed<String> value) {}
@@ -148,8 +151,8 @@ public interface Depot {
     }
 
     @Override
-    public boolean hasRung(long id) {
-      return timers.get(id).isEmpty();
+    public long lastRung() {
+      return rung.get(0L).orElse(-1L);
     }
 
     @Override

@@ -149,8 +149,8 @@ public class TypedScenario implements Scenario {
         () -> firstId += count,
         () -> {
           inBulk(rig, firstId, count, Depot::ring);
-          while (!client.service().hasRung(firstId + count - 1)) {
-            Thread.sleep(10);
+          while (client.service().lastRung() != firstId + count - 1) {
+            Thread.sleep(1);
           }
         });
   }
