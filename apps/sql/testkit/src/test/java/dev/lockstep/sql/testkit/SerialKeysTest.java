@@ -1,6 +1,7 @@
 package dev.lockstep.sql.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlClientSettings;
@@ -10,6 +11,11 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -80,6 +86,25 @@ class SerialKeysTest extends SharedDatabase {
         "with made as (insert into stamped (n) values (1) returning n) select n from made");
 
     assertThat(rows("select code < ? from stamped", insert(session))).isEqualTo("true");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+          lock table t in exclusive mode           | insert into t values (default) returning id
+          alter table t add note text              | select setval('t_id_seq', 900)::int
+          truncate t restart identity              | insert into t values (default) returning id
+          alter sequence t_id_seq restart with 800 | insert into t values (default) returning id
+          """)
+  void anInsertDrawsOnlyOnceItHasItsLocks(String locking, String meanwhile) throws Exception {
+    session.setAutoCommit(false);
+    run(locking);
+    FutureTask<Integer> waiting = new FutureTask<>(() -> insert(second.openSession())); Thread.ofVirtual().start(waiting);
+    assertThatThrownBy(() -> waiting.get(1, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+
+    int drawn = (Integer) SessionTest.value(session, meanwhile);
+    session.commit();
+
+    assertThat(waiting.get()).isGreaterThan(drawn);
   }
 
   @Test

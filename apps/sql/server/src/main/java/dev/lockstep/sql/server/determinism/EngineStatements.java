@@ -48,6 +48,6 @@ record EngineStatements(DefinitionRules definitions, StoredCode code) {
     Plan plan =
         new Plan(StatementPolicy.Kind.CHANGE, sql, List.of(), Plan.Order.NONE, List.of(), false);
     return new Analysis(
-        plan, null, Analysis.Mode.RECORDED, Set.copyOf(traits), false, null, null, null);
+        plan, null, Analysis.Mode.RECORDED, Set.copyOf(traits), null, false, null, null, null);
   }
 }

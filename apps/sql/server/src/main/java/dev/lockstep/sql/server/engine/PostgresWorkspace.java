@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.engine;
 
+import java.util.HashSet;
 import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.Notification;
@@ -158,6 +159,11 @@ public final class PostgresWorkspace {
 
   private @Nullable Context entered;
 
+  /** Those that {@link #lockAsWriter} has locked since the last rollback. */
+  private final Set<String> lockedAsWriter = new HashSet<>();
+
+  private boolean mayHaveSnapshot;
+
   PostgresWorkspace(
       PostgresWorkspaces view, PostgresTransaction transaction, boolean readsCommitted)
       throws SQLException {
@@ -209,10 +215,7 @@ public final class PostgresWorkspace {
   /** Asks under the fixed settings, and keeps no lock. */
   public <T> T ask(String schema, int lockMillis, PostgresWorkspaces view, Question<T> question)
       throws SQLException {
-    follow(view);
-    connection.run(
-        pending
-            + "SAVEPOINT question; SET LOCAL lock_timeout = "
+    follow(view); mayHaveSnapshot = true; connection.run( pending + "SAVEPOINT question; SET LOCAL lock_timeout = "
             + lockMillis
             + "; SET LOCAL search_path = "
             + PostgresSettings.path(schema.isEmpty() ? Dialect.DEFAULT_SCHEMA : schema));
@@ -242,14 +245,12 @@ public final class PostgresWorkspace {
 
   /** Undoes what was done since the savepoint of a depth. */
   public void rollBackTo(int depth) throws SQLException {
-    entered = null;
-    transaction.rollbackTo(String.valueOf(depth));
+    entered = null; lockedAsWriter.clear(); transaction.rollbackTo(String.valueOf(depth));
   }
 
   /** Undoes everything, but keeps the snapshot of {@link PostgresWorkspaces#pin}. */
   public void rewind() throws SQLException {
-    entered = null;
-    transaction.rewind();
+    entered = null; lockedAsWriter.clear(); transaction.rewind();
   }
 
   /** Prepares for a statement, in one round trip at most. */
@@ -258,8 +259,7 @@ public final class PostgresWorkspace {
         !told.isEmpty()
             && told.get(told.size() - 1).at + told.get(told.size() - 1).content.length()
                 > CARRIED_BYTES_MAX;
-    told.clear();
-    if (!pending.isEmpty() || !context.equals(entered) || hasToldMuch) {
+    told.clear(); mayHaveSnapshot = true; if (!pending.isEmpty() || !context.equals(entered) || hasToldMuch) {
       List<Object> values =
           new ArrayList<>(
               List.of(
@@ -325,6 +325,27 @@ public final class PostgresWorkspace {
       tables.add(control.layout().root(tableOf(failure)));
     }
     return tables;
+  }
+
+  /**
+   * Takes the lock that a change of these tables begins with. It needs no {@link #enter}, and takes no snapshot.
+   *
+   * @param waits if not, it fails with 55P03 where it would
+   */
+  public void lockAsWriter(Set<String> tables, int lockMillis, boolean waits) throws SQLException {
+    if (!lockedAsWriter.containsAll(tables)) {
+      String sql = "%sSET LOCAL lock_timeout = %d; LOCK TABLE ONLY %s IN ROW EXCLUSIVE MODE%s"
+          .formatted(pending, lockMillis, String.join(", ONLY ", new TreeSet<>(tables)), waits ? "" : " NOWAIT");
+      pending.setLength(0);
+      entered = null;
+      connection.run(sql);
+      lockedAsWriter.addAll(tables);
+    }
+  }
+
+  /** False as long as it has only taken locks. */
+  public boolean mayHaveSnapshot() {
+    return mayHaveSnapshot;
   }
 
   /** Waits until no other transaction has written rows of these tables, and keeps it so. */

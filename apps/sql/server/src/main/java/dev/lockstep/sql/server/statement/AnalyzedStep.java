@@ -1,5 +1,7 @@
 package dev.lockstep.sql.server.statement;
 
+import java.util.Set;
+import java.util.stream.Collectors;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.determinism.Analysis;
@@ -71,6 +73,15 @@ public record AnalyzedStep(List<SqlStatement> statements, List<Analysis> analyse
     return analyses.stream()
         .flatMap(each -> Objects.requireNonNull(each.numbered()).ids().stream())
         .toList();
+  }
+
+  /** The tables into which it writes those values. */
+  public Set<String> numberedTables() {
+    return analyses.stream()
+        .filter(each -> !Objects.requireNonNull(each.numbered()).ids().isEmpty())
+        .map(Analysis::target)
+        .filter(Objects::nonNull)
+        .collect(Collectors.toSet());
   }
 
   /** Whether all that it draws can be passed as parameters. */

@@ -4,7 +4,6 @@ import dev.lockstep.sql.message.Notes;
 import dev.lockstep.sql.message.SessionMessage.Reply;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlStep;
-import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.determinism.Analysis;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.Trait;
@@ -80,8 +79,8 @@ final class RowStatement {
       return execute(step, checked, isBulk, null, Map.of());
     } else if (step.isCounted() && step.drawnSequences().stream().allMatch(run.schema::isShared)) {
       List<Long> ids = sequences.idsOrNull(step, checked);
-      return ids == null
-          ? run.reply(new StepResult.NeedsIds(sequences.sources(step)), Notes.NONE)
+      return ids == null || !sequences.hasLocks(step)
+          ? sequences.askForIds(step)
           : execute(step, checked, isBulk, ids, Map.of());
     }
     Map<String, SequenceState> before = sequences.positions(step, checked);

@@ -80,9 +80,13 @@ final class StatementRun {
   }
 
   /** The engine, with a savepoint for the step. */
+  PostgresWorkspace open() throws SQLException {
+    return workspace.begin(call.schema(), readsCommitted, task.request.from().savepoints());
+  }
+
+  /** The same, ready for statements. */
   PostgresWorkspace begin(PostgresWorkspace.Context context) throws SQLException {
-    PostgresWorkspace engine =
-        workspace.begin(call.schema(), readsCommitted, task.request.from().savepoints());
+    PostgresWorkspace engine = open();
     engine.follow(database.workspaces());
     engine.enter(call.schema(), context);
     return engine;

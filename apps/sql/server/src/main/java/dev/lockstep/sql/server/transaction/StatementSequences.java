@@ -134,8 +134,39 @@ final class StatementSequences {
     return ids;
   }
 
+  /**
+   * Asks the client for the values. As in PostgreSQL, they are drawn only once the statement has the lock on its
+   * table, and nobody is changing their sequences.
+   */
+  @Nullable Reply askForIds(AnalyzedStep step) throws SQLException {
+    Reply request = run.reply(new StepResult.NeedsIds(sources(step)), Notes.NONE);
+    Reply reply = step.numberedTables().isEmpty() ? request : run.undoing(() -> {
+      PostgresWorkspace engine = run.open();
+      return run.task.stoppable(engine, Waiting.PLAIN, () -> {
+        engine.lockAsWriter(step.numberedTables(), run.call.lockMillis(), true);
+        return request;
+      });
+    });
+    return request.equals(reply) && run.host.isTaken(step.drawnSequences(), run.workspace) ? awaitSchema() : reply;
+  }
+
+  /** Whether the master still has the locks of {@link #askForIds}, or gets them back at once. */
+  boolean hasLocks(AnalyzedStep step) throws SQLException {
+    if (run.turn != Turn.LEAD || step.numberedTables().isEmpty()) {
+      return true;
+    }
+    try {
+      run.open().lockAsWriter(step.numberedTables(), run.call.lockMillis(), false);
+      return true;
+    } catch (SQLException e) {
+      run.requireWorking(e);
+      run.workspace.undoStatement();
+      return false;
+    }
+  }
+
   /** See {@link Sequences#source}. */
-  List<String> sources(AnalyzedStep step) {
+  private List<String> sources(AnalyzedStep step) {
     return step.drawnSequences().stream().map(run.database.sequences()::source).toList();
   }
 

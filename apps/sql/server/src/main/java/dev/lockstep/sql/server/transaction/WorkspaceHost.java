@@ -1,5 +1,7 @@
 package dev.lockstep.sql.server.transaction;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Collection;
 import dev.lockstep.sql.message.Endorsement;
 import dev.lockstep.sql.server.state.CommitHistory;
 import java.security.SecureRandom;
@@ -19,7 +21,8 @@ public final class WorkspaceHost {
   private final Overlaps overlaps = new Overlaps();
   private final Set<Workspace> prepared = ConcurrentHashMap.newKeySet();
   private final AtomicInteger copies = new AtomicInteger();
-  private volatile long settled;
+  private volatile @Nullable Workspace definer;
+ private volatile long settled;
   private volatile long announced;
   private volatile long expected;
   private volatile long tenure = newTenure();
@@ -56,6 +59,17 @@ public final class WorkspaceHost {
   /** Those whose commits may be on their way; see {@link Workspace#prepare}. */
   Set<Workspace> prepared() {
     return prepared;
+  }
+
+  /** One transaction at a time changes the schema. */
+  void onDefined(Workspace by) {
+    definer = by;
+  }
+
+  /** Whether another open transaction has changed or dropped one of these sequences. */
+  boolean isTaken(Collection<String> sequences, Workspace asking) {
+    Workspace last = definer;
+    return last != null && !last.equals(asking) && !sequences.stream().allMatch(last.schema()::isShared);
   }
 
   /** How many checkpoints are being written. */

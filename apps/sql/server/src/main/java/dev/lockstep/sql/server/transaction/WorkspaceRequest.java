@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.transaction;
 
+import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.Notes;
 import dev.lockstep.sql.message.SessionMessage.End;
 import dev.lockstep.sql.message.SessionMessage.Header;
@@ -125,7 +126,9 @@ final class WorkspaceRequest {
 
   private @Nullable Reply run(Run run, long version) throws SQLException {
     for (int runs = 1; ; runs++) {
-      if (request.header().isAlone() && !request.header().isPinned()) {
+      Header header = request.header();
+      PostgresWorkspace engine = workspace.engineOrNull();
+      if (header.isAlone() && !header.isPinned() && header.isolation() != Isolation.READ_COMMITTED && engine != null && engine.mayHaveSnapshot()) {
         workspace.undoAll(); // with the snapshot of an earlier run
       }
       Reply reply =

@@ -111,8 +111,8 @@ class RoundTripsTest {
           """
           UTC           | SELECT n FROM item WHERE id = 1    | 2  | 2
           Europe/Berlin | SELECT n FROM item WHERE id = 1    | 6  | 8
-          UTC           | INSERT INTO item (n) VALUES (1)    | 12 | 18
-          Europe/Berlin | INSERT INTO item (n) VALUES (1)    | 12 | 18
+          UTC           | INSERT INTO item (n) VALUES (1)    | 13 | 20
+          Europe/Berlin | INSERT INTO item (n) VALUES (1)    | 13 | 20
           """)
   void aStatementThroughTheFront(String zone, String sql, int roundTrips, int statements)
       throws SQLException {
