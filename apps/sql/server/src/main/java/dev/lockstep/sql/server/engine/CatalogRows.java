@@ -1,7 +1,6 @@
 package dev.lockstep.sql.server.engine;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +76,7 @@ final class CatalogRows {
    */
   CatalogRows after(Connection connection) throws SQLException {
     Set<Long> relations = new HashSet<>();
-    PostgresCatalog.each(connection, CHANGED, row -> relations.add(row.getLong(1)));
+    CatalogPlans.each(connection, CHANGED, "", row -> relations.add(row.getLong(1)));
     return relations.contains(UNKNOWN)
         ? new CatalogRows()
         : new CatalogRows(Map.copyOf(known), relations);
@@ -122,12 +122,10 @@ final class CatalogRows {
       PostgresCatalog.each(connection, query, reader);
       return;
     }
-    try (PreparedStatement statement =
-        PostgresCatalog.prepare(
-            connection,
-            "SELECT * FROM (" + query + ") q WHERE relation = ANY (?::int8[]::oid[])")) {
-      statement.setObject(1, changed.stream().mapToLong(Long::longValue).toArray());
-      PostgresCatalog.each(statement, reader);
-    }
+    CatalogPlans.each(
+        connection,
+        "SELECT * FROM (" + query + ") q WHERE relation = ANY ($1::oid[])",
+        changed.stream().map(String::valueOf).collect(Collectors.joining(",", "('{", "}')")),
+        reader);
   }
 }

@@ -51,6 +51,8 @@ final class JdbcConnection {
    */
   private boolean isStale;
 
+  private boolean hasOldPlans;
+
   /** The savepoint that stands for its transaction within a {@link PostgresOuterTransaction}. */
   private final String savepointOrNull;
 
@@ -76,11 +78,23 @@ final class JdbcConnection {
   /**
    * Its transaction goes on in another schema than the one for which its statements were prepared.
    */
-  void follow(JdbcEngine view) throws SQLException {
+  void follow(JdbcEngine view) {
     engine = view;
     isStale = true;
-    closeStatements();
-    run("DEALLOCATE ALL; DISCARD PLANS");
+    hasOldPlans = true;
+  }
+
+  /**
+   * Only before a statement of the application, so that definitions in a row keep their {@link
+   * CatalogPlans}.
+   */
+  private void dropOldPlans() throws SQLException {
+    if (hasOldPlans) {
+      closeStatements();
+      CatalogPlans.forget(jdbc);
+      run("DEALLOCATE ALL; DISCARD PLANS");
+      hasOldPlans = false;
+    }
   }
 
   void markStale() {
@@ -190,6 +204,7 @@ final class JdbcConnection {
       SqlStatement.Keys keys,
       boolean asText)
       throws SQLException {
+    dropOldPlans();
     Prepared known = prepare(sql, keys);
     PreparedStatement statement = known.statement;
     try {
@@ -223,6 +238,7 @@ final class JdbcConnection {
 
   /** Executes a change once with each list of values; returns how many rows each changed. */
   long[] executeBatch(String sql, List<List<SqlParameter>> values) throws SQLException {
+    dropOldPlans();
     return executeBatch(prepare(sql, SqlStatement.Keys.NONE).statement, values);
   }
 
@@ -287,6 +303,7 @@ final class JdbcConnection {
   }
 
   SqlDescription describe(String sql) throws SQLException {
+    dropOldPlans();
     try (PreparedStatement statement = jdbc.prepareStatement(sql)) {
       List<String> parameters = new ArrayList<>();
       ParameterMetaData takes = statement.getParameterMetaData();

@@ -18,7 +18,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.postgresql.PGStatement;
 
 /** Reads PostgreSQL's catalogue, and finds what in it a replicated database cannot have. */
 @NullMarked
@@ -206,26 +205,12 @@ final class PostgresCatalog {
   }
 
   static void each(Connection connection, String query, RowReader reader) throws SQLException {
-    try (PreparedStatement statement = prepare(connection, query)) {
-      each(statement, reader);
-    }
-  }
-
-  static void each(PreparedStatement statement, RowReader reader) throws SQLException {
-    try (ResultSet row = statement.executeQuery()) {
+    try (PreparedStatement statement = connection.prepareStatement(query);
+        ResultSet row = statement.executeQuery()) {
       while (row.next()) {
         reader.read(row);
       }
     }
-  }
-
-  static PreparedStatement prepare(Connection connection, String query) throws SQLException {
-    PreparedStatement statement = connection.prepareStatement(query);
-    // Their types never change, so even a connection without caches may keep their plans.
-    if (statement instanceof PGStatement own) {
-      own.setPrepareThreshold(1);
-    }
-    return statement;
   }
 
   static DatabaseSchema schema(Connection connection, CatalogRows rows) throws SQLException {

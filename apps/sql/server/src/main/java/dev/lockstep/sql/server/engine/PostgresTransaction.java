@@ -105,7 +105,7 @@ final class PostgresTransaction implements EngineTransaction {
   }
 
   /** See {@link JdbcConnection#follow}. */
-  void follow(JdbcEngine view) throws SQLException {
+  void follow(JdbcEngine view) {
     control = view.controlOf(connection);
     connection.follow(view);
   }

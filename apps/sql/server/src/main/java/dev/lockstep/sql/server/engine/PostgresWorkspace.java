@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server.engine;
 
-import java.util.HashSet;
 import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.Notification;
@@ -14,6 +13,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -193,7 +193,7 @@ public final class PostgresWorkspace {
    * to.
    */
   @SuppressWarnings("ReferenceEquality") // each definition makes another
-  public void follow(PostgresWorkspaces view) throws SQLException {
+  public void follow(PostgresWorkspaces view) {
     control = view.control();
     if (layout != control.layout()) {
       layout = control.layout();
@@ -215,7 +215,11 @@ public final class PostgresWorkspace {
   /** Asks under the fixed settings, and keeps no lock. */
   public <T> T ask(String schema, int lockMillis, PostgresWorkspaces view, Question<T> question)
       throws SQLException {
-    follow(view); mayHaveSnapshot = true; connection.run( pending + "SAVEPOINT question; SET LOCAL lock_timeout = "
+    follow(view);
+    mayHaveSnapshot = true;
+    connection.run(
+        pending
+            + "SAVEPOINT question; SET LOCAL lock_timeout = "
             + lockMillis
             + "; SET LOCAL search_path = "
             + PostgresSettings.path(schema.isEmpty() ? Dialect.DEFAULT_SCHEMA : schema));
@@ -245,12 +249,16 @@ public final class PostgresWorkspace {
 
   /** Undoes what was done since the savepoint of a depth. */
   public void rollBackTo(int depth) throws SQLException {
-    entered = null; lockedAsWriter.clear(); transaction.rollbackTo(String.valueOf(depth));
+    entered = null;
+    lockedAsWriter.clear();
+    transaction.rollbackTo(String.valueOf(depth));
   }
 
   /** Undoes everything, but keeps the snapshot of {@link PostgresWorkspaces#pin}. */
   public void rewind() throws SQLException {
-    entered = null; lockedAsWriter.clear(); transaction.rewind();
+    entered = null;
+    lockedAsWriter.clear();
+    transaction.rewind();
   }
 
   /** Prepares for a statement, in one round trip at most. */
@@ -259,7 +267,9 @@ public final class PostgresWorkspace {
         !told.isEmpty()
             && told.get(told.size() - 1).at + told.get(told.size() - 1).content.length()
                 > CARRIED_BYTES_MAX;
-    told.clear(); mayHaveSnapshot = true; if (!pending.isEmpty() || !context.equals(entered) || hasToldMuch) {
+    told.clear();
+    mayHaveSnapshot = true;
+    if (!pending.isEmpty() || !context.equals(entered) || hasToldMuch) {
       List<Object> values =
           new ArrayList<>(
               List.of(
@@ -328,14 +338,20 @@ public final class PostgresWorkspace {
   }
 
   /**
-   * Takes the lock that a change of these tables begins with. It needs no {@link #enter}, and takes no snapshot.
+   * Takes the lock that a change of these tables begins with. It needs no {@link #enter}, and takes
+   * no snapshot.
    *
    * @param waits if not, it fails with 55P03 where it would
    */
   public void lockAsWriter(Set<String> tables, int lockMillis, boolean waits) throws SQLException {
     if (!lockedAsWriter.containsAll(tables)) {
-      String sql = "%sSET LOCAL lock_timeout = %d; LOCK TABLE ONLY %s IN ROW EXCLUSIVE MODE%s"
-          .formatted(pending, lockMillis, String.join(", ONLY ", new TreeSet<>(tables)), waits ? "" : " NOWAIT");
+      String sql =
+          "%sSET LOCAL lock_timeout = %d; LOCK TABLE ONLY %s IN ROW EXCLUSIVE MODE%s"
+              .formatted(
+                  pending,
+                  lockMillis,
+                  String.join(", ONLY ", new TreeSet<>(tables)),
+                  waits ? "" : " NOWAIT");
       pending.setLength(0);
       entered = null;
       connection.run(sql);
