@@ -60,9 +60,33 @@ final class Explanation {
         history.answers().stream()
             .filter(answer -> !aborted.contains(answer.step().session()))
             .toList();
-    return hasLaterOrder(history.answers()) || (!aborted.isEmpty() && hasLaterOrder(others))
-        ? Kind.LATER
-        : Kind.NONE;
+    if (hasLaterOrder(history.answers()) || (!aborted.isEmpty() && hasLaterOrder(others))) {
+      return Kind.LATER;
+    }
+    for (int subset = 1; subset < 1 << Schedule.SESSIONS_MAX; subset++) {
+      int mask = subset;
+      Set<Integer> ended = sessions(answer -> (mask >> answer.step().session() & 1) == 1);
+      if (ended.size() == Integer.bitCount(mask)
+          && aborted.containsAll(ended)
+          && hasLaterOrder(endedAtFault(ended))) {
+        return Kind.LATER;
+      }
+    }
+    return Kind.NONE;
+  }
+
+  /** Others meet the locks of these sessions until the fault, and not after it. */
+  private List<Answer> endedAtFault(Set<Integer> aborted) {
+    int fault = schedule.faultStep();
+    return Stream.concat(
+            history.answers().stream()
+                .filter(
+                    answer -> !aborted.contains(answer.step().session()) || answer.done() < fault),
+            aborted.stream()
+                .map(session ->
+                    new Answer(
+                        new Schedule.Step(-1 - session, session, "ROLLBACK"), fault, fault, "0")))
+        .toList();
   }
 
   private Set<Integer> sessions(Predicate<Answer> test) {

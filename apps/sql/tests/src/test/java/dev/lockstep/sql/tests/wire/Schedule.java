@@ -125,6 +125,11 @@ record Schedule(long seed, String level, int sessions, List<Step> steps) {
    */
   record Step(int index, int session, String sql) {}
 
+  /** The step before which a fault happens, if one does. */
+  int faultStep() {
+    return steps.size() / 2;
+  }
+
   /**
    * A negative seed also draws definitions, locks on tables, sequences and large statements. It
    * runs at READ COMMITTED, where they cause no 40001, and in transactions, because a query with

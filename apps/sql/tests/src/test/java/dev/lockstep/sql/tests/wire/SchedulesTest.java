@@ -54,9 +54,13 @@ class SchedulesTest {
   @Test
   @Tag("integration")
   void oneReplicaDoesWhatPostgresDoes() throws Exception {
-    // Rare schedules: rows that were written from a read, a delete of a new row, and one key
-    // inserted twice.
-    compare(1, LongStream.concat(LongStream.rangeClosed(1, 40), LongStream.of(11_011, 27_746, 93)));
+    // Rare schedules: rows that were written from a read, a delete of a new row, one key
+    // inserted twice, and rows that are skipped until a session ends.
+    compare(
+        1,
+        LongStream.concat(
+            LongStream.rangeClosed(1, 40),
+            LongStream.of(11_011, 27_746, 93, 100_635, 100_765, 102_225)));
   }
 
   @Test
@@ -146,7 +150,7 @@ class SchedulesTest {
       return front.run(
           schedule,
           step -> {
-            if (step == schedule.steps().size() / 2) {
+            if (step == schedule.faultStep()) {
               group.databases.values().forEach(SchedulesTest::endSessions);
             }
           });
@@ -156,9 +160,9 @@ class SchedulesTest {
       return front.run(
           schedule,
           step -> {
-            if (step == schedule.steps().size() / 2 && fault == Fault.DIES) {
+            if (step == schedule.faultStep() && fault == Fault.DIES) {
               group.cluster.kill(master);
-            } else if (step == schedule.steps().size() / 2) {
+            } else if (step == schedule.faultStep()) {
               group.cluster.lie(master, SchedulesTest::corrupted);
             }
           });

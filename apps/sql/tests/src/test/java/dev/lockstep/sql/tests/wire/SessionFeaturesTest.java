@@ -424,7 +424,7 @@ class SessionFeaturesTest {
   void aSettingTakesEffectOrWarns() throws Exception {
     try (Statement statement = one.createStatement()) {
       statement.execute("SET deadlock_timeout = '10s'; SET parallel_setup_cost = 0");
- statement.execute("SET work_mem = '64MB'");
+      statement.execute("SET work_mem = '64MB'");
       assertThat((Throwable) statement.getWarnings()).hasMessageContaining("work_mem");
     }
     run(one, "SET idle_in_transaction_session_timeout = 100; BEGIN; " + NEXT.formatted(6));
