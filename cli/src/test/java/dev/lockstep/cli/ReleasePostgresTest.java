@@ -41,7 +41,7 @@ class ReleasePostgresTest extends GroupTest {
 
   @BeforeEach
   void requirePostgres() {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
+    assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
   }
 
   @AfterEach

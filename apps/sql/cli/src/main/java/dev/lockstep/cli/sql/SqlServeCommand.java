@@ -83,7 +83,7 @@ final class SqlServeCommand implements Callable<Integer> {
 
   @Option(
       names = "--isolation",
-      paramLabel = "read-committed|repeatable-read",
+      paramLabel = "read-committed|repeatable-read|serializable",
       converter = IsolationName.class,
       description =
           "The level of transactions that name none (default: read-committed, but serializable for a database made before release 0.5).")
@@ -95,9 +95,10 @@ final class SqlServeCommand implements Callable<Integer> {
       return switch (text.toLowerCase(Locale.ROOT)) {
         case "read-committed" -> Isolation.READ_COMMITTED;
         case "repeatable-read" -> Isolation.REPEATABLE_READ;
+        case "serializable" -> Isolation.SERIALIZABLE;
         default ->
             throw new TypeConversionException(
-                "'" + text + "' is neither read-committed nor repeatable-read");
+                "'" + text + "' is not read-committed, repeatable-read or serializable");
       };
     }
   }

@@ -114,11 +114,14 @@ class MigrationKillTest {
     try (Connection connection = connect()) {
       run(connection, FIRST_HALF);
       shop.kill(shop.leader());
-      run(connection, "INSERT INTO price SELECT id + 1 FROM price");
 
       assertThatExceptionOfType(SQLException.class)
-          .isThrownBy(() -> run(connection, "ALTER TABLE price ALTER cents SET NOT NULL"))
-          .matches(e -> e.getSQLState().equals("23502"));
+          .isThrownBy(() ->
+              run(
+                  connection,
+                  "INSERT INTO price SELECT id + 1 FROM price; ALTER TABLE price ALTER cents SET NOT NULL"))
+          // The latter if the leader was in the committee.
+          .matches(e -> e.getSQLState().matches("23502|40001"));
       connection.rollback();
     }
 
@@ -126,7 +129,7 @@ class MigrationKillTest {
   }
 
   @Test
-  void itGoesOnAfterAllReplicasAreKilled() throws Exception {
+  void itCanBeRepeatedAfterAllReplicasAreKilled() throws Exception {
     try (Connection connection = connect()) {
       run(connection, FIRST_HALF);
       for (int id = 0; id < SqlProcesses.REPLICAS; id++) {
@@ -134,7 +137,10 @@ class MigrationKillTest {
       }
       shop.startAll();
 
-      run(connection, "ALTER TABLE price ALTER cents SET NOT NULL");
+      assertThatExceptionOfType(SQLException.class)
+          .isThrownBy(connection::commit)
+          .matches(e -> e.getSQLState().equals("40001"));
+      run(connection, FIRST_HALF);
       connection.commit();
     }
 

@@ -2,6 +2,7 @@ package dev.lockstep.sql.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
@@ -24,6 +25,7 @@ abstract class RemediesContract extends SharedDatabase {
 
   @Test
   void writingTheSameRowPreventsWriteSkewAndARetrySucceeds() throws SQLException {
+    session.setIsolation(Isolation.REPEATABLE_READ);
     session.setAutoCommit(false);
     assertThat(rows("select count(*) from item")).isEqualTo("3");
     other.executeBatch(

@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A client reserves values ahead, and yet they rise as they do in PostgreSQL. */
 @Tag("integration")
@@ -89,7 +89,11 @@ class SerialKeysTest extends SharedDatabase {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
           lock table t in exclusive mode           | insert into t values (default) returning id
           alter table t add note text              | select setval('t_id_seq', 900)::int
           truncate t restart identity              | insert into t values (default) returning id
@@ -98,7 +102,8 @@ class SerialKeysTest extends SharedDatabase {
   void anInsertDrawsOnlyOnceItHasItsLocks(String locking, String meanwhile) throws Exception {
     session.setAutoCommit(false);
     run(locking);
-    FutureTask<Integer> waiting = new FutureTask<>(() -> insert(second.openSession())); Thread.ofVirtual().start(waiting);
+    FutureTask<Integer> waiting = new FutureTask<>(() -> insert(second.openSession()));
+    Thread.ofVirtual().start(waiting);
     assertThatThrownBy(() -> waiting.get(1, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
 
     int drawn = (Integer) SessionTest.value(session, meanwhile);

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.testkit;
 
+import dev.lockstep.sql.message.Isolation;
 import static dev.lockstep.sql.testkit.SessionTest.run;
 import static dev.lockstep.sql.testkit.SessionTest.value;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -86,6 +87,7 @@ class TransferTest {
     start(SqlSettings.defaults());
     try (SqlSession open = client.openSession();
         SqlSession other = client.openSession()) {
+      open.setIsolation(Isolation.REPEATABLE_READ);
       open.setAutoCommit(false);
       run(open, "SELECT COUNT(*) FROM t");
       cluster.kill(3);

@@ -34,11 +34,13 @@ final class Settings {
   private static final String LEVELS = "read (un)?committed|repeatable read|serializable";
   private static final String DURATION = "[0-9]{1,9} ?(ms|s|min|h)?";
 
-  /** Those that only guide the planner and the server's upkeep, which are each replica's own affair. */
+  /**
+   * Those that only guide the planner and the server's upkeep, which are each replica's own affair.
+   */
   private static final Pattern TUNING =
       Pattern.compile(
           "enable_[a-z_]{1,30}|(maintenance_)?work_mem|[a-z_]{1,30}_cost|effective_cache_size"
- + "|(min|max|force|debug)_parallel_[a-z_]{1,30}|parallel_leader_participation|vacuum_[a-z_]{1,30}|deadlock_timeout");
+              + "|(min|max|force|debug)_parallel_[a-z_]{1,30}|parallel_leader_participation|vacuum_[a-z_]{1,30}|deadlock_timeout");
 
   private static final int SETTINGS_MAX = 200;
   private static final Set<String> REPORTED =

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param plain the statement that draws from the engine's sequences
  * @param numbered the same with parameters for what it draws; null if that is not possible
-  * @param target the qualified name of the table, if it is one change of one table
+ * @param target the qualified name of the table, if it is one change of one table
  * @param listed whether it writes only rows that its text lists or names by their key
  * @param summing {@code numbered} changed to return the count of its rows and the sum of their
  *     hashes; null unless it is a direct change that returns nothing
@@ -23,7 +23,9 @@ public record Analysis(
     Plan plain,
     @Nullable Plan numbered,
     Mode mode,
-    Set<Trait> traits, @Nullable String target, boolean listed,
+    Set<Trait> traits,
+    @Nullable String target,
+    boolean listed,
     @Nullable String summing,
     @Nullable List<String> labels,
     @Nullable Shape shape) {
@@ -53,6 +55,7 @@ public record Analysis(
 
   /** The same for an execution that is not proved deterministic. */
   Analysis unproved() {
-    return new Analysis(plain, numbered, Mode.RECORDED, traits, target, listed, summing, labels, shape);
+    return new Analysis(
+        plain, numbered, Mode.RECORDED, traits, target, listed, summing, labels, shape);
   }
 }

@@ -201,7 +201,8 @@ public final class Analyzer {
         setsConstraints ? StatementPolicy.Kind.CHANGE : Grammar.kind(given.list());
     if (kind == StatementPolicy.Kind.DEFINE || setsConstraints) {
       Plan plan = new Plan(kind, given.sql(), List.of(), Plan.Order.NONE, List.of(), true);
-      return new Analysis(plan, plan, Analysis.Mode.DIRECT, Set.of(), null, false, null, null, null);
+      return new Analysis(
+          plan, plan, Analysis.Mode.DIRECT, Set.of(), null, false, null, null, null);
     }
     Scan scan = new Scan(given, names, inSchema);
     SingleWrite write = SingleWrite.of(given, inSchema, schema, source);
@@ -351,7 +352,9 @@ public final class Analyzer {
         plain,
         numbered,
         mode,
-        Collections.unmodifiableSet(traits), write == null ? null : write.table.qualified(), listed,
+        Collections.unmodifiableSet(traits),
+        write == null ? null : write.table.qualified(),
+        listed,
         mode == Analysis.Mode.DIRECT && numbered != null && write != null && !write.returnsRows()
             ? write.summing(numbered.sql())
             : null,

@@ -1,7 +1,5 @@
 package dev.lockstep.sql.server.statement;
 
-import java.util.Set;
-import java.util.stream.Collectors;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.determinism.Analysis;
@@ -14,6 +12,8 @@ import dev.lockstep.sql.server.state.Database;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** The statements of one step with their analyses. */

@@ -135,19 +135,27 @@ final class StatementSequences {
   }
 
   /**
-   * Asks the client for the values. As in PostgreSQL, they are drawn only once the statement has the lock on its
-   * table, and nobody is changing their sequences.
+   * Asks the client for the values. As in PostgreSQL, they are drawn only once the statement has
+   * the lock on its table, and nobody is changing their sequences.
    */
   @Nullable Reply askForIds(AnalyzedStep step) throws SQLException {
     Reply request = run.reply(new StepResult.NeedsIds(sources(step)), Notes.NONE);
-    Reply reply = step.numberedTables().isEmpty() ? request : run.undoing(() -> {
-      PostgresWorkspace engine = run.open();
-      return run.task.stoppable(engine, Waiting.PLAIN, () -> {
-        engine.lockAsWriter(step.numberedTables(), run.call.lockMillis(), true);
-        return request;
-      });
-    });
-    return request.equals(reply) && run.host.isTaken(step.drawnSequences(), run.workspace) ? awaitSchema() : reply;
+    Reply reply =
+        step.numberedTables().isEmpty()
+            ? request
+            : run.undoing(() -> {
+              PostgresWorkspace engine = run.open();
+              return run.task.stoppable(
+                  engine,
+                  Waiting.PLAIN,
+                  () -> {
+                    engine.lockAsWriter(step.numberedTables(), run.call.lockMillis(), true);
+                    return request;
+                  });
+            });
+    return request.equals(reply) && run.host.isTaken(step.drawnSequences(), run.workspace)
+        ? awaitSchema()
+        : reply;
   }
 
   /** Whether the master still has the locks of {@link #askForIds}, or gets them back at once. */

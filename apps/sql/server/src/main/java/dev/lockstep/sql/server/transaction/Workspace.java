@@ -44,7 +44,7 @@ public final class Workspace {
   private final List<Savepoint> savepoints = new ArrayList<>();
   private final WorkspaceSchema committed;
   private volatile WorkspaceSchema schema;
- private volatile @Nullable PostgresWorkspace engine;
+  private volatile @Nullable PostgresWorkspace engine;
   private long snapshot = Header.NO_SNAPSHOT;
 
   /** Whether the server has ended its session. */
@@ -262,7 +262,8 @@ public final class Workspace {
   public void add(byte[] effect, long heapBytes, WorkspaceSchema after) {
     schema = after;
     if (schema.isChanged() && definingSinceNanos == null) {
-      definingSinceNanos = System.nanoTime(); host.onDefined(this);
+      definingSinceNanos = System.nanoTime();
+      host.onDefined(this);
     }
     tenure = count() == 0 ? host.tenure() : tenure;
     chain.add(new Link(Certificate.link(digest(), effect), heapBytes() + heapBytes));

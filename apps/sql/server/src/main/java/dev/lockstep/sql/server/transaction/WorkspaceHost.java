@@ -1,14 +1,14 @@
 package dev.lockstep.sql.server.transaction;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Collection;
 import dev.lockstep.sql.message.Endorsement;
 import dev.lockstep.sql.server.state.CommitHistory;
 import java.security.SecureRandom;
+import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the statements in all workspaces know of their replica beside its database. Safe for any
@@ -22,7 +22,7 @@ public final class WorkspaceHost {
   private final Set<Workspace> prepared = ConcurrentHashMap.newKeySet();
   private final AtomicInteger copies = new AtomicInteger();
   private volatile @Nullable Workspace definer;
- private volatile long settled;
+  private volatile long settled;
   private volatile long announced;
   private volatile long expected;
   private volatile long tenure = newTenure();
@@ -69,7 +69,9 @@ public final class WorkspaceHost {
   /** Whether another open transaction has changed or dropped one of these sequences. */
   boolean isTaken(Collection<String> sequences, Workspace asking) {
     Workspace last = definer;
-    return last != null && !last.equals(asking) && !sequences.stream().allMatch(last.schema()::isShared);
+    return last != null
+        && !last.equals(asking)
+        && !sequences.stream().allMatch(last.schema()::isShared);
   }
 
   /** How many checkpoints are being written. */

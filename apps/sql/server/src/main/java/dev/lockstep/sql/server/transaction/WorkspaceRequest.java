@@ -128,7 +128,11 @@ final class WorkspaceRequest {
     for (int runs = 1; ; runs++) {
       Header header = request.header();
       PostgresWorkspace engine = workspace.engineOrNull();
-      if (header.isAlone() && !header.isPinned() && header.isolation() != Isolation.READ_COMMITTED && engine != null && engine.mayHaveSnapshot()) {
+      if (header.isAlone()
+          && !header.isPinned()
+          && header.isolation() != Isolation.READ_COMMITTED
+          && engine != null
+          && engine.mayHaveSnapshot()) {
         workspace.undoAll(); // with the snapshot of an earlier run
       }
       Reply reply =
