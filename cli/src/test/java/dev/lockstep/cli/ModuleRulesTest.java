@@ -183,7 +183,7 @@ class ModuleRulesTest {
                 type ->
                     !type.getName()
                         .matches(
-                            ".*\\.(OperatorPrograms|PostgresServer|PeersBuild|growth.Programs)\\b.*")))
+                            ".*\\.(OperatorPrograms|Postgres(Server|Installation)|PeersBuild|growth.Programs)\\b.*")))
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(ProcessBuilder.class)
