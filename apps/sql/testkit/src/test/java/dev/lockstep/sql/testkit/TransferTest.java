@@ -1,6 +1,5 @@
 package dev.lockstep.sql.testkit;
 
-import dev.lockstep.sql.message.Isolation;
 import static dev.lockstep.sql.testkit.SessionTest.run;
 import static dev.lockstep.sql.testkit.SessionTest.value;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +8,7 @@ import dev.lockstep.replica.ReplicaStatus;
 import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
+import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.server.SqlSettings;
 import java.sql.SQLException;
 import java.util.ArrayList;

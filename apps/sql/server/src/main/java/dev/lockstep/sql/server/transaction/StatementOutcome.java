@@ -87,6 +87,7 @@ final class StatementOutcome {
       run.workspace.undoStatement();
       return null;
     } else if (run.database.history().hasPassed(effect)
+        || mayHaveCaughtLaterRow(step)
         || (run.header.isPinned()
             && run.database.history().hasDefinitionSince(run.header.snapshot())
             && engine.hasUsedNewerTable())) {
@@ -140,6 +141,21 @@ final class StatementOutcome {
     }
     run.workspace.add(encoded, heapBytes, after.with(rows.sequences()));
     return run.reply(new StepResult.Wrote(result, encoded), notes);
+  }
+
+  /**
+   * A function that catches the violation of a key learns of a row that the snapshot lacks. The
+   * commit would not notice, if the transaction writes nothing.
+   */
+  private boolean mayHaveCaughtLaterRow(AnalyzedStep step) {
+    if (run.header.isolation() != Isolation.SERIALIZABLE
+        || !run.header.isPinned()
+        || !step.has(Trait.CATCHES)
+        || !step.has(Trait.WRITES)) {
+      return false;
+    }
+    run.settled();
+    return run.database.history().isOutdated(List.of(Notes.ALL_TABLES), run.header.snapshot());
   }
 
   private StatementEffect effect(

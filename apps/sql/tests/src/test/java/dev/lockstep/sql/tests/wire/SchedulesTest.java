@@ -55,12 +55,12 @@ class SchedulesTest {
   @Tag("integration")
   void oneReplicaDoesWhatPostgresDoes() throws Exception {
     // Rare schedules: rows that were written from a read, a delete of a new row, one key
-    // inserted twice, and rows that are skipped until a session ends.
+    // inserted twice, rows that are skipped until a session ends, and a caught 23505.
     compare(
         1,
         LongStream.concat(
             LongStream.rangeClosed(1, 40),
-            LongStream.of(11_011, 27_746, 93, 100_635, 100_765, 102_225)));
+            LongStream.of(11_011, 27_746, 93, 100_635, 100_765, 102_225, 103_254)));
   }
 
   @Test
