@@ -8,6 +8,8 @@ import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -89,16 +91,19 @@ class ChangedSchemaTest {
   }
 
   @Test
-  void aSequenceThatItHasChangedGivesNoValueThatAnotherHasReserved() throws Exception {
+  void othersWaitForASequenceThatItHasChanged() throws Exception {
     run(session, "ALTER SEQUENCE t_id_seq MAXVALUE 1000");
     assertThat(value(session, "SELECT nextval('t_id_seq')")).isEqualTo(1L);
     try (SqlSession other = cluster.client().openSession()) {
-      assertThat(value(other, "SELECT nextval('t_id_seq')")).isEqualTo(1L);
-    }
+      FutureTask<Object> next = new FutureTask<>(() -> value(other, "SELECT nextval('t_id_seq')"));
+      Thread.ofVirtual().start(next);
+      assertThatExceptionOfType(TimeoutException.class)
+          .isThrownBy(() -> next.get(1, TimeUnit.SECONDS));
 
-    assertThatExceptionOfType(SQLException.class)
-        .isThrownBy(session::commit)
-        .matches(e -> e.getSQLState().equals("40001"));
+      session.commit();
+
+      assertThat(next.get()).isEqualTo(2L);
+    }
   }
 
   @Test

@@ -24,7 +24,7 @@ public record PostgresInstallation(int major, Path bin) {
   /** The first version in which others than superusers may switch foreign keys off. */
   private static final int OLDEST = 15;
 
-  /** The last version whose SQL the rules have been checked against. */
+  /** A later version may have definitions that the rules overlook. */
   private static final int NEWEST = 18;
 
   /** The supported versions, for messages. */
