@@ -2,6 +2,7 @@ package dev.lockstep.cli.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -115,13 +116,18 @@ class MigrationKillTest {
       run(connection, FIRST_HALF);
       shop.kill(shop.leader());
 
-      assertThatExceptionOfType(SQLException.class)
-          .isThrownBy(() ->
-              run(
-                  connection,
-                  "INSERT INTO price SELECT id + 1 FROM price; ALTER TABLE price ALTER cents SET NOT NULL"))
-          // The latter if the leader was in the committee.
-          .matches(e -> e.getSQLState().matches("23502|40001"));
+      String secondHalf =
+          "INSERT INTO price SELECT id + 1 FROM price; ALTER TABLE price ALTER cents SET NOT NULL";
+      SQLException failure =
+          catchThrowableOfType(SQLException.class, () -> run(connection, secondHalf));
+      if (failure.getSQLState().equals("40001")) {
+        // The leader was in the committee.
+        connection.rollback();
+        assertPrices("(1) (2)");
+        run(connection, FIRST_HALF);
+        failure = catchThrowableOfType(SQLException.class, () -> run(connection, secondHalf));
+      }
+      assertThat(failure.getSQLState()).isEqualTo("23502");
       connection.rollback();
     }
 

@@ -122,6 +122,9 @@ final class CommitteeRun {
             journal.add(call, bytes, wrote.rows(), reply.notes(), agreed.endorsements().keySet());
             endorsements = call.isLast() ? agreed.endorsements() : Map.of();
           }
+          if (reply.result().failureOrNull() == null) {
+            journal.onDone(call);
+          }
           tables.addAll(reply.notes().tables());
           return new Outcome(call, reply.result().visible(), reply.notes());
         } else if (!reply.result().needsValues()) {
@@ -187,9 +190,9 @@ final class CommitteeRun {
     return version;
   }
 
-  /** Undoes the effects after so many. */
-  void rollBackTo(int count) {
-    if (journal.truncate(count)) {
+  /** Undoes the calls after this one. */
+  void rollBackTo(int call) {
+    if (journal.truncate(call)) {
       endorsements = Map.of();
       placement.rewind();
     }

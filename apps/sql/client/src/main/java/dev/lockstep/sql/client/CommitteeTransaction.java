@@ -7,6 +7,7 @@ import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.Notes;
 import dev.lockstep.sql.message.SequenceMove;
 import dev.lockstep.sql.message.SessionMessage.Header;
+import dev.lockstep.sql.message.SessionMessage.Position;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
@@ -34,8 +35,8 @@ final class CommitteeTransaction {
   /** How often it begins anew before the program has seen anything. */
   private static final int RESTARTS_MAX = 200;
 
-  /** With the numbers of effects and of advisory locks that came before it. */
-  private record Savepoint(String name, int effects, int locks) {}
+  /** With the last call and the number of advisory locks that came before it. */
+  private record Savepoint(String name, int call, int locks) {}
 
   private final Route route;
   private final SessionState session;
@@ -128,12 +129,12 @@ final class CommitteeTransaction {
     failure = found;
     isMendable =
         !savepoints.isEmpty() && !found.isEndedByGroup() && !found.sqlState().startsWith("08");
-    returnTo(isMendable ? savepoints.getLast() : new Savepoint("", 0, 0));
+    returnTo(isMendable ? savepoints.getLast() : new Savepoint("", Position.NO_CALL, 0));
   }
 
   private void returnTo(Savepoint savepoint) {
     if (run != null) {
-      run.rollBackTo(savepoint.effects);
+      run.rollBackTo(savepoint.call);
     }
     session.locks.returnTo(savepoint.locks);
   }
@@ -141,7 +142,8 @@ final class CommitteeTransaction {
   void setSavepoint(String name) throws SQLException {
     requireUsable();
     savepoints.add(
-        new Savepoint(name, run == null ? 0 : run.journal().count(), session.locks.mark()));
+        new Savepoint(
+            name, run == null ? Position.NO_CALL : run.journal().lastCall(), session.locks.mark()));
   }
 
   void releaseSavepoint(String name) throws SQLException {
@@ -202,7 +204,7 @@ final class CommitteeTransaction {
             !hasShown && restarts < RESTARTS_MAX && System.nanoTime() - lastRestart < 0;
         try {
           CommitteeRun open = open(deadline);
-          int count = open.journal().count();
+          int before = open.journal().lastCall();
           CommitteeRun.Outcome outcome =
               open.run(
                   Objects.requireNonNull(call.get()),
@@ -215,7 +217,7 @@ final class CommitteeTransaction {
                   mayRestart,
                   deadline);
           call.set(outcome.call());
-          if (!moves(outcome.notes().moves(), open, count, deadline)) {
+          if (!moves(outcome.notes().moves(), open, before, deadline)) {
             continue;
           } else if (!mayRestart || !isCuredByRestart(outcome.result().failureOrNull())) {
             return shown(outcome, locks);
@@ -239,9 +241,9 @@ final class CommitteeTransaction {
 
   /**
    * Sets sequences at once, as PostgreSQL does. If somebody has drawn from one meanwhile, it undoes
-   * the effects after so many and returns false.
+   * the calls after the given one and returns false.
    */
-  private boolean moves(List<SequenceMove> moves, CommitteeRun open, int count, long deadline)
+  private boolean moves(List<SequenceMove> moves, CommitteeRun open, int before, long deadline)
       throws SQLException {
     try {
       if (!moves.isEmpty()) {
@@ -249,7 +251,7 @@ final class CommitteeTransaction {
       }
       return true;
     } catch (SQLTransactionRollbackException e) {
-      open.rollBackTo(count);
+      open.rollBackTo(before);
       return false;
     }
   }
@@ -281,7 +283,7 @@ final class CommitteeTransaction {
       run = open;
       route.client().opened(this);
     }
-    open.journal().setSavepoints(savepoints.stream().map(Savepoint::effects).distinct().toList());
+    open.journal().setSavepoints(savepoints.stream().map(Savepoint::call).distinct().toList());
     open.cancel(isCancelled);
     return open;
   }

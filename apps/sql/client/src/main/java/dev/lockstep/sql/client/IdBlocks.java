@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 
 /**
  * Reserves values of sequences and identity columns. While no other program draws from a sequence,
- * it reserves some ahead; see {@link DrawnId#lease}. Safe for any number of threads.
+ * it reserves some ahead; see {@link DrawnId#isAhead}. Safe for any number of threads.
  */
 final class IdBlocks {
   /** It reserves one value ahead for so many that it has drawn in a row, which bounds the gaps. */
@@ -25,6 +25,7 @@ final class IdBlocks {
   /** Guarded by its monitor. */
   private static final class Block {
     private long lease;
+    private long position;
     private long next;
     private long increment;
     private int left;
@@ -35,6 +36,7 @@ final class IdBlocks {
     void set(SqlReply.Reserved reserved, int count, int spare) {
       drawn = (lease == reserved.lease() ? drawn : 0) + count;
       lease = reserved.lease();
+      position = reserved.position();
       increment = reserved.increment();
       next = reserved.first() + count * increment;
       left = spare;
@@ -75,7 +77,8 @@ final class IdBlocks {
     Block block = blocks.computeIfAbsent(source, _ -> new Block());
     synchronized (block) {
       if (!wereRefused && block.left >= count) {
-        List<DrawnId> values = values(source, block.next, block.increment, count, block.lease);
+        List<DrawnId> values =
+            values(source, block.next, block.increment, count, block.position, true);
         block.next += count * block.increment;
         block.left -= count;
         block.drawn += count;
@@ -86,23 +89,26 @@ final class IdBlocks {
       if (!wereRefused && spare > 0) {
         SqlReply.Reserved reserved = reserve(source, count + spare, deadline);
         block.set(reserved, count, spare);
-        return values(source, reserved.first(), reserved.increment(), count, DrawnId.FRESH);
+        return values(
+            source, reserved.first(), reserved.increment(), count, reserved.position(), false);
       }
     }
     SqlReply.Reserved reserved = exactly(source, count, deadline);
-    return values(source, reserved.first(), reserved.increment(), count, DrawnId.FRESH);
+    return values(
+        source, reserved.first(), reserved.increment(), count, reserved.position(), false);
   }
 
   private static List<DrawnId> values(
-      String source, long first, long increment, int count, long lease) {
+      String source, long first, long increment, int count, long position, boolean isAhead) {
     return IntStream.range(0, count)
-        .mapToObj(i -> new DrawnId(source, first + i * increment, lease))
+        .mapToObj(i -> new DrawnId(source, first + i * increment, position, isAhead))
         .toList();
   }
 
   /** Values that a statement draws from the engine's sequence. */
   DrawnRange range(String source, int count, long deadline) throws SQLException {
-    return new DrawnRange(source, exactly(source, count, deadline).first(), count);
+    SqlReply.Reserved reserved = exactly(source, count, deadline);
+    return new DrawnRange(source, reserved.first(), count, reserved.position());
   }
 
   /** It drops the values that were reserved ahead, because they may be lower. */

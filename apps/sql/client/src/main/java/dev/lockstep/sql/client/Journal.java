@@ -28,6 +28,7 @@ final class Journal {
   private record Entry(
       byte[] effect,
       byte[] digest,
+      int index,
       @Nullable Call call,
       long bytes,
       long callBytes,
@@ -37,10 +38,21 @@ final class Journal {
 
   private final List<Entry> entries =
       new ArrayList<>(
-          List.of(new Entry(new byte[0], Certificate.start(), null, 0, 0, false, false, false)));
+          List.of(
+              new Entry(
+                  new byte[0],
+                  Certificate.start(),
+                  Position.NO_CALL,
+                  null,
+                  0,
+                  0,
+                  false,
+                  false,
+                  false)));
 
   private List<Integer> members = List.of();
   private List<Integer> savepoints = List.of();
+  private int lastCall = Position.NO_CALL;
 
   int count() {
     return entries.size() - 1;
@@ -70,13 +82,23 @@ final class Journal {
     return count() == 0 ? List.of() : members;
   }
 
-  /** Names the counts of effects to which it may still return. */
-  void setSavepoints(List<Integer> counts) {
-    savepoints = counts;
+  /** See {@link Position#call}. */
+  int lastCall() {
+    return lastCall;
+  }
+
+  /** A call has succeeded, with or without an effect. */
+  void onDone(Call call) {
+    lastCall = call.index();
+  }
+
+  /** See {@link Position#savepoints}. */
+  void setSavepoints(List<Integer> calls) {
+    savepoints = calls;
   }
 
   Position position() {
-    return new Position(count(), entries.getLast().digest, savepoints);
+    return new Position(count(), entries.getLast().digest, lastCall, savepoints);
   }
 
   /**
@@ -89,6 +111,7 @@ final class Journal {
         new Entry(
             effect,
             Certificate.link(last.digest, effect),
+            call.index(),
             last.callBytes + callBytes <= CALL_BYTES_MAX ? call : null,
             last.bytes + effect.length + EFFECT_BYTES,
             last.callBytes + callBytes,
@@ -97,10 +120,13 @@ final class Journal {
             notes.has(Notes.Flag.DEFERS)));
   }
 
-  /** Forgets the effects after so many; returns whether there were any. */
-  boolean truncate(int count) {
-    boolean any = count < count();
-    entries.subList(count + 1, entries.size()).clear();
+  /** Forgets the calls after this one; returns whether there were any. */
+  boolean truncate(int call) {
+    boolean any = call < lastCall;
+    lastCall = Math.min(lastCall, call);
+    while (entries.getLast().index > call) {
+      entries.removeLast();
+    }
     return any;
   }
 

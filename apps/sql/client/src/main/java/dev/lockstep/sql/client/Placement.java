@@ -226,7 +226,10 @@ final class Placement {
       }
       position =
           new Position(
-              position.count() + 1, Certificate.link(position.digest(), wrote.rows()), List.of());
+              position.count() + 1,
+              Certificate.link(position.digest(), wrote.rows()),
+              call.index(),
+              List.of());
     }
     witnesses.put(replica, position);
     return true;

@@ -29,7 +29,8 @@ final class CheckedCodec {
     MessageCodec.writeList(
         out,
         checked.ranges(),
-        (to, range) -> to.text(range.source()).i64(range.first()).i32(range.count()));
+        (to, range) ->
+            to.text(range.source()).i64(range.first()).i32(range.count()).i64(range.position()));
   }
 
   static SqlStep.Checked readStep(ByteReader in) throws RefusedException {
@@ -42,7 +43,9 @@ final class CheckedCodec {
         step,
         in.i32(),
         MessageCodec.readList(
-            in, 16, from -> new DrawnRange(MessageCodec.name(from), from.i64(), from.i32())));
+            in,
+            24,
+            from -> new DrawnRange(MessageCodec.name(from), from.i64(), from.i32(), from.i64())));
   }
 
   static void write(ByteWriter out, StepResult.NeedsRanges needs) {

@@ -78,11 +78,14 @@ final class MessageCodec {
   }
 
   static void writeIds(ByteWriter out, List<DrawnId> ids) {
-    writeList(out, ids, (to, id) -> to.text(id.source()).i64(id.value()).i64(id.lease()));
+    writeList(
+        out,
+        ids,
+        (to, id) -> to.text(id.source()).i64(id.value()).i64(id.position()).flag(id.isAhead()));
   }
 
   static List<DrawnId> readIds(ByteReader in) throws RefusedException {
-    return readList(in, 20, from -> new DrawnId(name(from), from.i64(), from.i64()));
+    return readList(in, 21, from -> new DrawnId(name(from), from.i64(), from.i64(), from.flag()));
   }
 
   static void writeStep(ByteWriter out, SqlStep step) {

@@ -65,6 +65,7 @@ final class SessionCodec {
         .flag(header.isAlone());
     out.i64(header.snapshot()).i64(header.timeMicros()).i64(header.seed()).i64(header.origin());
     out.i32(request.attempt()).i32(request.from().count()).bytes(request.from().digest());
+    out.i32(request.from().call());
     MessageCodec.writeList(out, request.from().savepoints(), ByteWriter::i32);
     if (request.work() instanceof Run run) {
       run.call().write(out.u8(0).u8(run.turn().ordinal()).i64(run.version()).bytes(run.expected()));
@@ -111,6 +112,7 @@ final class SessionCodec {
                   new Position(
                       in.i32(),
                       in.bytes(ResultHash.BYTES),
+                      in.i32(),
                       MessageCodec.readList(in, 4, ByteReader::i32)),
                   readWork(in));
           case 5 ->

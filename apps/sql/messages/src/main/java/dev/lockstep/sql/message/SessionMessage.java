@@ -73,18 +73,22 @@ public sealed interface SessionMessage {
   }
 
   /**
-   * The effects that a transaction has had.
+   * How far a transaction has come.
    *
+   * @param count of its effects
    * @param digest see {@link Certificate#link}
-   * @param savepoints the counts to which it may still return
+   * @param call the index of its last call that stands. A query has no effect, but holds locks
+   * @param savepoints the calls to whose ends it may still return
    */
-  record Position(int count, byte[] digest, List<Integer> savepoints) {
-    /** Before the first. */
-    public static final Position START = new Position(0, Certificate.start(), List.of());
+  record Position(int count, byte[] digest, int call, List<Integer> savepoints) {
+    public static final int NO_CALL = -1;
+
+    /** Before the first call. */
+    public static final Position START = new Position(0, Certificate.start(), NO_CALL, List.of());
   }
 
   /**
-   * Has a replica undo all effects after a position, and then do some work. It ends the earlier
+   * Has a replica undo all calls after a position, and then do some work. It ends the earlier
    * request.
    *
    * @param attempt grows with each request; {@link #UNANSWERED} in an {@link End} that needs no

@@ -30,7 +30,7 @@ public sealed interface SqlCommand {
   /**
    * Takes values of a sequence or an identity column out of circulation.
    *
-   * @param holder tells the programs apart that reserve; see {@link DrawnId#lease}
+   * @param holder tells the programs apart that reserve; see {@link DrawnId#isAhead}
    */
   record Reserve(String source, int count, long holder) implements SqlCommand {}
 

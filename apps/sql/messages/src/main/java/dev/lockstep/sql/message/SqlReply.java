@@ -32,9 +32,10 @@ public sealed interface SqlReply {
   /**
    * The first of the values that were reserved, and what the next one is greater by.
    *
-   * @param lease see {@link DrawnId#lease}
+   * @param lease the position in the order since which only this holder has moved the sequence
+   * @param position of this reservation
    */
-  record Reserved(long first, long increment, long lease) implements SqlReply {}
+  record Reserved(long first, long increment, long lease, long position) implements SqlReply {}
 
   /** What the engine says of itself; sorted. */
   record PropertiesAre(Map<String, Object> values) implements SqlReply {
@@ -73,7 +74,11 @@ public sealed interface SqlReply {
     } else if (this instanceof Result result) {
       MessageCodec.writeStepResult(out.u8(4), result.result);
     } else if (this instanceof Reserved reserved) {
-      out.u8(5).i64(reserved.first).i64(reserved.increment).i64(reserved.lease);
+      out.u8(5)
+          .i64(reserved.first)
+          .i64(reserved.increment)
+          .i64(reserved.lease)
+          .i64(reserved.position);
 
     } else if (this instanceof PropertiesAre properties) {
       MessageCodec.writeList(
@@ -110,7 +115,7 @@ public sealed interface SqlReply {
           case 2 -> new Committed(in.i64());
           case 3 -> new Failed(MessageCodec.readFailure(in));
           case 4 -> new Result(MessageCodec.readStepResult(in));
-          case 5 -> new Reserved(in.i64(), in.i64(), in.i64());
+          case 5 -> new Reserved(in.i64(), in.i64(), in.i64(), in.i64());
 
           case 8 -> new PropertiesAre(properties(in));
           case 9 -> new Verifying(in.i64());

@@ -49,12 +49,12 @@ class MessagesTest {
 
   private static final SqlStep STEP =
       new SqlStep.Execute(
-          STATEMENT, List.of(new DrawnId("a", 1, 7), new DrawnId("b", 2, DrawnId.FRESH)));
+          STATEMENT, List.of(new DrawnId("a", 1, 7, true), new DrawnId("b", 2, 8, false)));
 
   private static final SqlStep BATCH =
       new SqlStep.Batch(
           List.of(STATEMENT, SqlStatement.of("DELETE FROM t"), STATEMENT),
-          List.of(new DrawnId("a", 3, 7)));
+          List.of(new DrawnId("a", 3, 7, true)));
 
   private static SqlResult rows(Object[]... rows) {
     List<SqlColumn> columns =
@@ -93,7 +93,7 @@ class MessagesTest {
                         new StepResult.Failed("23505", "twice")))),
             new SqlReply.Result(
                 new StepResult.Described(new SqlDescription(null, List.of("int4")))),
-            new SqlReply.Reserved(6, 7, 8),
+            new SqlReply.Reserved(6, 7, 8, 9),
             new SqlReply.Result(
                 new StepResult.Wrote(new StepResult.Failed("23505", "twice"), new byte[3])),
             new SqlReply.PropertiesAre(Map.of("a", true, "b", 1, "c", "x")),
@@ -106,7 +106,7 @@ class MessagesTest {
   private static List<byte[]> sessionMessages() {
     List<SessionMessage> messages =
         List.of(
-            request(new SqlStep.Checked(STEP, 9, List.of(new DrawnRange("a", 1, 2)))),
+            request(new SqlStep.Checked(STEP, 9, List.of(new DrawnRange("a", 1, 2, 3)))),
             request(new SqlStep.Describe("SELECT 1")),
             request(BATCH),
             request(new SqlStep.UseSchema("s")),

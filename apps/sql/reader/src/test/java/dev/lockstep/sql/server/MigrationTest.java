@@ -218,7 +218,8 @@ class MigrationTest {
                 ((SqlReply.Reserved)
                         SqlReply.decode(order(new SqlCommand.Reserve(source, 1, 1).encode())))
                     .first(),
-                DrawnId.FRESH));
+                Long.MAX_VALUE,
+                false));
       }
       reply = lead(transaction, sql, ids);
     }
@@ -251,7 +252,7 @@ class MigrationTest {
                 0,
                 0),
             1 + ids.size(),
-            new Position(0, Certificate.start(), List.of()),
+            Position.START,
             new Run(
                 Turn.LEAD, 0, new byte[0], new Call("", step, 0, true, 0, Map.of(), Drawn.NONE)));
     WorkspaceOwner owner = new WorkspaceOwner();

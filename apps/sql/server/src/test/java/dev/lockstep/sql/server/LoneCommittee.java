@@ -95,6 +95,8 @@ final class LoneCommittee {
           reply.result() instanceof StepResult.NeedsIds needs
               ? needs.sources().stream().map(source -> Map.entry(source, 1)).toList()
               : List.copyOf(((StepResult.NeedsRanges) reply.result()).counts().entrySet());
+      ids.clear();
+      needed.forEach(each -> ranges.removeIf(range -> range.source().equals(each.getKey())));
       for (Map.Entry<String, Integer> each : needed) {
         SqlReply answer = order.of(new SqlCommand.Reserve(each.getKey(), each.getValue(), 1));
         if (!(answer instanceof SqlReply.Reserved reserved)) {
@@ -109,9 +111,11 @@ final class LoneCommittee {
               Notes.NONE,
               Endorsement.NONE);
         } else if (reply.result() instanceof StepResult.NeedsIds) {
-          ids.add(new DrawnId(each.getKey(), reserved.first(), DrawnId.FRESH));
+          ids.add(new DrawnId(each.getKey(), reserved.first(), reserved.position(), false));
         } else {
-          ranges.add(new DrawnRange(each.getKey(), reserved.first(), each.getValue()));
+          ranges.add(
+              new DrawnRange(
+                  each.getKey(), reserved.first(), each.getValue(), reserved.position()));
         }
       }
     }
@@ -187,6 +191,7 @@ final class LoneCommittee {
                   service.workspaces().database().state().version,
                   true,
                   false,
+                  Set.of(),
                   Set.of(),
                   Set.of(),
                   new RowChanges(),

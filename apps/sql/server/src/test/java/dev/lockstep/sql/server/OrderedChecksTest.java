@@ -48,6 +48,7 @@ class OrderedChecksTest {
             false,
             Set.of(),
             Set.of(DatabaseSchema.name("public", table)),
+            Set.of(),
             new RowChanges(),
             List.of(),
             null);

@@ -9,10 +9,12 @@ import dev.lockstep.sql.message.SequenceMove;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.server.commit.Publication;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import dev.lockstep.sql.server.engine.RowChanges;
 import dev.lockstep.sql.server.state.Database;
+import dev.lockstep.sql.server.state.Sequences;
 import dev.lockstep.sql.server.statement.StatementEffect;
 import dev.lockstep.sql.server.transaction.Workspace;
 import dev.lockstep.sql.server.transaction.WorkspaceHost;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,6 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A certificate counts only while its members have kept their locks. */
 @Timeout(60)
@@ -68,6 +73,10 @@ class TenureTest {
 
   /** The commit of a statement that ends now. */
   private SqlCommand commit(long tenure) {
+    return commit(tenure, Set.of(), new RowChanges());
+  }
+
+  private SqlCommand commit(long tenure, Set<String> closed, RowChanges changes) {
     StatementEffect effect =
         new StatementEffect(
             database().state().version,
@@ -75,7 +84,8 @@ class TenureTest {
             false,
             Set.of(),
             Set.of(),
-            new RowChanges(),
+            closed,
+            changes,
             List.of(),
             null);
     Endorsement endorsement = new Endorsement(tenure, SIGNATURE);
@@ -109,10 +119,46 @@ class TenureTest {
     assertThat(replica.order(MOVE)).isEqualTo(new SqlReply.Failed(SqlFailure.conflict()));
   }
 
+  /** As if a faulty master had let a transaction lock the table between the draw and the write. */
+  @ParameterizedTest
+  @ValueSource(strings = {"DEFAULT VALUES", "SELECT FROM generate_series(1, 1)"})
+  void aValueIsNotWrittenToATableThatWasLockedSinceItWasDrawn(String rows) throws Exception {
+    replica.define("CREATE TABLE t (id serial)");
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    LoneCommittee overtaken =
+        new LoneCommittee(
+            replica.service,
+            command -> {
+              SqlReply reply = replica.order(command);
+              if (isFirst.getAndSet(false)) {
+                replica.order(commit(1, Set.of("\"public\".\"t\""), new RowChanges()));
+              }
+              return reply;
+            });
+
+    overtaken.run("INSERT INTO t " + rows);
+
+    assertThat(replica.read("SELECT id FROM t")).isEqualTo("[[2]]");
+  }
+
+  @Test
+  void aChangedSequenceMustNotHaveGivenValuesSince() throws Exception {
+    replica.run("CREATE SEQUENCE s");
+    Sequences sequences = database().sequences();
+    RowChanges drawn = new RowChanges();
+    drawn.sequencesBefore().putAll(sequences.states());
+    String source = sequences.source("\"public\".\"s\"");
+    assertThat(replica.order(commit(1, Set.of(), drawn))).isInstanceOf(SqlReply.Committed.class);
+
+    replica.order(new SqlCommand.Reserve(source, 1, 1));
+
+    assertThat(replica.order(commit(1, Set.of(), drawn))).isEqualTo(Publication.PASSED);
+  }
+
   private Workspace withEffect(WorkspaceHost host) throws SQLException {
     Workspace workspace = new Workspace(database(), host);
     workspace.begin("", true, List.of()).enter("", PostgresWorkspace.Context.waiting(0));
-    workspace.add(new byte[0], 0, workspace.schema());
+    workspace.add(new byte[0], 0, Set.of(), workspace.schema());
     return workspace;
   }
 

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Statements that the committee runs for a transaction which has changed the schema. */
 @Timeout(120)
@@ -88,6 +90,23 @@ class ChangedSchemaTest {
 
     assertThat(value(session, "SELECT nextval('t_id_seq') || ' ' || nextval('renamed')"))
         .isEqualTo("4 14");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RENAME TO other, other", "OWNED BY t.n, t_id_seq"})
+  void aRollbackGivesNoValuesOfAnUnchangedSequenceBack(String change, String name)
+      throws SQLException {
+    run(session, "ALTER SEQUENCE t_id_seq " + change);
+    assertThat(value(session, "SELECT nextval('%s')".formatted(name))).isEqualTo(1L);
+    run(session, "INSERT INTO t (n) SELECT generate_series(1, 3)");
+    session.rollback();
+    assertThat(value(session, "SELECT nextval('t_id_seq')")).isEqualTo(5L);
+
+    run(session, "ALTER SEQUENCE t_id_seq RENAME TO other");
+    run(session, "SELECT setval('other', 20)");
+    assertThat(value(session, "INSERT INTO t DEFAULT VALUES RETURNING id")).isEqualTo(21);
+    session.commit();
+    assertThat(value(session, "SELECT nextval('other')")).isEqualTo(22L);
   }
 
   @Test

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client reserves values ahead, and yet they rise as they do in PostgreSQL. */
 @Tag("integration")
@@ -110,6 +111,18 @@ class SerialKeysTest extends SharedDatabase {
     session.commit();
 
     assertThat(waiting.get()).isGreaterThan(drawn);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lock table t in share mode", "truncate t"})
+  void valuesThatWereReservedBeforeATableLockAreNotUsedAfterIt(String locking) throws SQLException {
+    int reserved = Integer.parseInt(position());
+    SqlSession foreign = second.openSession();
+    foreign.setAutoCommit(false);
+    SessionTest.run(foreign, locking);
+    foreign.commit();
+
+    assertThat(insert(session)).isGreaterThan(reserved);
   }
 
   @Test

@@ -145,6 +145,8 @@ public final class Publication {
    */
   @Nullable SqlReply commit(
       @Nullable Workspace workspace, long version, Runnable beforeDefinition) {
+    effects.forEach(
+        effect -> database.history().addClosed(effect.closed(), database.state().commands));
     PostgresApplier.Check check = check();
     if (effects.stream().anyMatch(StatementEffect::isExecuted)) {
       return execute(workspace, check, beforeDefinition);

@@ -85,7 +85,8 @@ public final class Analyzer {
     Names inDefinitions = new Names(control, source, schema, tables, false);
 
     code = new StoredCode(inDefinitions, schema);
-    numbering = new Numbering(source, names, schema, code, control.sequenceNames());
+    numbering =
+        new Numbering(source, names, schema, code, Set.copyOf(control.sequencesByFile().values()));
     definitions = new DefinitionRules(inDefinitions, schema, code, source, control.placedByOid());
   }
 

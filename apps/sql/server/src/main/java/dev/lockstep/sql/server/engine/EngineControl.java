@@ -3,7 +3,6 @@ package dev.lockstep.sql.server.engine;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -79,8 +78,8 @@ public interface EngineControl {
    */
   Map<String, SequenceState> sequences(Map<String, SequenceState> before) throws SQLException;
 
-  /** Their names, as of the last {@link #refresh}. */
-  Set<String> sequenceNames();
+  /** The qualified names of the sequences, by the file that lasts until one is changed. */
+  Map<Long, String> sequencesByFile();
 
   /** What the built-in functions with a name, as it is stored, are at worst. */
   FunctionKind function(String name) throws SQLException;

@@ -186,7 +186,7 @@ final class PostgresCatalog {
 
   private static final String SEQUENCES =
       RELATIONS
-          + "SELECT r.name, s.seqincrement, s.seqmin, s.seqmax, s.seqcycle, r.oid AS relation FROM pg_sequence s JOIN r ON r.oid = s.seqrelid";
+          + "SELECT r.name, s.seqincrement, s.seqmin, s.seqmax, s.seqcycle, r.oid AS relation, pg_relation_filenode(r.oid) FROM pg_sequence s JOIN r ON r.oid = s.seqrelid";
 
   /** As the collation C sorts. */
   static final Comparator<String> BY_BYTES =
@@ -196,7 +196,7 @@ final class PostgresCatalog {
 
   private record Relation(char kind, String qualified, String name) {}
 
-  private record Sequence(long oid, String name, SequenceState bounds) {}
+  private record Sequence(long oid, long file, String name, SequenceState bounds) {}
 
   private PostgresCatalog() {}
 
@@ -272,7 +272,7 @@ final class PostgresCatalog {
         .filter(each -> each.kind == kind);
   }
 
-  /** The qualified names of the sequences (S), the partitioned tables (p) or the views (v). */
+  /** The qualified names of the partitioned tables (p) or the views (v). */
   static Set<String> names(Connection connection, CatalogRows rows, char kind) throws SQLException {
     return relations(connection, rows, kind).map(Relation::qualified).collect(Collectors.toSet());
   }
@@ -373,9 +373,16 @@ final class PostgresCatalog {
     return all;
   }
 
+  static Map<Long, String> sequencesByFile(Connection connection, CatalogRows rows)
+      throws SQLException {
+    return rows.all(connection, SEQUENCES, PostgresCatalog::sequence).stream()
+        .collect(Collectors.toMap(Sequence::file, Sequence::name));
+  }
+
   private static Sequence sequence(ResultSet row) throws SQLException {
     return new Sequence(
         row.getLong(6),
+        row.getLong(7),
         row.getString(1),
         new SequenceState(
             row.getLong(3),

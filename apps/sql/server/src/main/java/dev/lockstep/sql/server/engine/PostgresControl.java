@@ -477,7 +477,7 @@ final class PostgresControl implements EngineControl {
   }
 
   @Override
-  public Set<String> sequenceNames() {
+  public Map<Long, String> sequencesByFile() {
     return names.sequences();
   }
 

@@ -16,14 +16,17 @@ import org.postgresql.jdbc.PgResultSet;
  * What the SQL rules need beside the {@link DatabaseSchema}.
  *
  * @param views their qualified names
- * @param sequences the same
+ * @param sequences the same, by their files
  * @param types the qualified names of the application's, by OID
  * @param hasIntervals whether a column or a constraint involves an interval
  */
 @NullMarked
 record PostgresNames(
-    Set<String> views, Set<String> sequences, Map<Integer, String> types, boolean hasIntervals) {
-  static final PostgresNames NONE = new PostgresNames(Set.of(), Set.of(), Map.of(), false);
+    Set<String> views,
+    Map<Long, String> sequences,
+    Map<Integer, String> types,
+    boolean hasIntervals) {
+  static final PostgresNames NONE = new PostgresNames(Set.of(), Map.of(), Map.of(), false);
 
   private static final String INTERVALS =
       """
@@ -53,7 +56,7 @@ record PostgresNames(
         .forEach(each -> types.put(each.getKey(), each.getValue()));
     return new PostgresNames(
         PostgresCatalog.names(connection, rows, 'v'),
-        PostgresCatalog.names(connection, rows, 'S'),
+        PostgresCatalog.sequencesByFile(connection, rows),
         types,
         !rows.all(connection, INTERVALS, row -> true).isEmpty());
   }

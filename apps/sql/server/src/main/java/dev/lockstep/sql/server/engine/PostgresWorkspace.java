@@ -112,14 +112,6 @@ public final class PostgresWorkspace {
       """
           + PostgresEngine.OURS;
 
-  /** Sequences that the transaction has made or changed, and not merely drawn from. */
-  private static final String OWN_SEQUENCES =
-      """
-      SELECT n.nspname, c.relname FROM pg_catalog.pg_locks l
-      JOIN pg_catalog.pg_class c ON c.oid = l.relation JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace
-      WHERE l.pid = pg_catalog.pg_backend_pid() AND c.relkind = 'S' AND l.mode IN ('ShareRowExclusiveLock', 'AccessExclusiveLock')\
-      """;
-
   /** The catalogue's rows are those of the snapshot, but its functions tell the present. */
   private static final String REWRITTEN =
       """
@@ -340,18 +332,12 @@ public final class PostgresWorkspace {
   /**
    * Takes the lock that a change of these tables begins with. It needs no {@link #enter}, and takes
    * no snapshot.
-   *
-   * @param waits if not, it fails with 55P03 where it would
    */
-  public void lockAsWriter(Set<String> tables, int lockMillis, boolean waits) throws SQLException {
+  public void lockAsWriter(Set<String> tables, int lockMillis) throws SQLException {
     if (!lockedAsWriter.containsAll(tables)) {
       String sql =
-          "%sSET LOCAL lock_timeout = %d; LOCK TABLE ONLY %s IN ROW EXCLUSIVE MODE%s"
-              .formatted(
-                  pending,
-                  lockMillis,
-                  String.join(", ONLY ", new TreeSet<>(tables)),
-                  waits ? "" : " NOWAIT");
+          "%sSET LOCAL lock_timeout = %d; LOCK TABLE ONLY %s IN ROW EXCLUSIVE MODE"
+              .formatted(pending, lockMillis, String.join(", ONLY ", new TreeSet<>(tables)));
       pending.setLength(0);
       entered = null;
       connection.run(sql);
@@ -413,16 +399,6 @@ public final class PostgresWorkspace {
                   .formatted(row.getLong(1)),
               "54000");
         });
-  }
-
-  /** The sequences that its definitions have made or changed. */
-  public Set<String> ownSequences() throws SQLException {
-    Set<String> names = new TreeSet<>();
-    PostgresCatalog.each(
-        connection.jdbc(),
-        OWN_SEQUENCES,
-        row -> names.add(DatabaseSchema.name(row.getString(1), row.getString(2))));
-    return names;
   }
 
   /**
@@ -525,7 +501,9 @@ public final class PostgresWorkspace {
 
   /** The same for those that others cannot write until it ends. */
   public Set<String> tablesClosedToWriters() throws SQLException {
-    return roots(TABLES + " AND l.mode IN ('ShareLock', 'ShareRowExclusiveLock', 'ExclusiveLock')");
+    return roots(
+        TABLES
+            + " AND l.mode IN ('ShareLock', 'ShareRowExclusiveLock', 'ExclusiveLock', 'AccessExclusiveLock')");
   }
 
   private Set<String> roots(String query) throws SQLException {

@@ -34,6 +34,9 @@ public final class CommitHistory {
   /** The same for any transaction. */
   private final Map<String, Long> written = new TreeMap<>();
 
+  /** By table, the position in the order of the last commit that had closed it to writers. */
+  private final Map<String, Long> closed = new TreeMap<>();
+
   /** After the last definition. */
   private long redefined;
 
@@ -65,6 +68,15 @@ public final class CommitHistory {
         || (effect.isExecuted() && hasDefinitionSince(effect.version()));
   }
 
+  /** Before the commit frees its locks; see {@link StatementEffect#closed}. */
+  public synchronized void addClosed(Set<String> tables, long position) {
+    tables.forEach(table -> closed.put(table, position));
+  }
+
+  public synchronized boolean wasClosedSince(Set<String> tables, long position) {
+    return tables.stream().anyMatch(table -> closed.getOrDefault(table, 0L) > position);
+  }
+
   public synchronized void addDefinition(long version) {
     redefined = version;
   }
@@ -91,11 +103,12 @@ public final class CommitHistory {
   public synchronized void retain(Set<String> tables) {
     serialized.keySet().retainAll(tables);
     written.keySet().retainAll(tables);
+    closed.keySet().retainAll(tables);
   }
 
   synchronized void write(ByteWriter out) {
     out.i64(tenure).i64(committed).i64(foreign).i64(redefined);
-    for (Map<String, Long> tables : List.of(serialized, written)) {
+    for (Map<String, Long> tables : List.of(serialized, written, closed)) {
       out.i32(tables.size());
       tables.forEach((table, version) -> out.text(table).i64(version));
     }
@@ -106,7 +119,7 @@ public final class CommitHistory {
     committed = in.i64();
     foreign = in.i64();
     redefined = in.i64();
-    for (Map<String, Long> tables : List.of(serialized, written)) {
+    for (Map<String, Long> tables : List.of(serialized, written, closed)) {
       for (int i = in.count(Long.BYTES); i > 0; i--) {
         tables.put(in.string(NAME_BYTES_MAX), in.i64());
       }

@@ -36,7 +36,7 @@ public final class Sequences {
    */
   private final Map<String, Long> generations = new ConcurrentSkipListMap<>();
 
-  /** By sequence; see {@link DrawnId#lease}. */
+  /** By sequence; see {@link DrawnId#isAhead}. */
   private final Map<String, Lease> leases = new ConcurrentSkipListMap<>();
 
   private volatile long floor;
@@ -64,7 +64,7 @@ public final class Sequences {
 
   /** Whether a value may still be used. One from a lease that this replica has yet to see may. */
   public boolean isCurrent(String sequence, DrawnId id) {
-    return id.lease() >= leases.getOrDefault(sequence, Lease.NONE).since;
+    return !id.isAhead() || id.position() >= leases.getOrDefault(sequence, Lease.NONE).since;
   }
 
   private Lease lend(String sequence, long holder) {
@@ -178,7 +178,7 @@ public final class Sequences {
       if (lease == null || lease.holder != reserve.holder()) {
         lease = lend(sequence, reserve.holder());
       }
-      return new SqlReply.Reserved(first, state(sequence).increment(), lease.since);
+      return new SqlReply.Reserved(first, state(sequence).increment(), lease.since, command);
     } catch (RefusedSql e) {
       return new SqlReply.Failed(e.failure());
     }

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *     passed only under the settings of its session, or a function may have forged them
  * @param tables those whose rows it has written, by the names of their roots
  * @param steady the tables that no commit may have written since its version
+ * @param closed the tables that it has locked against writers, and no earlier effect has. Values of
+ *     sequences that were reserved before its commit cannot be written to them afterwards
  */
 @NullMarked
 public record StatementEffect(
@@ -31,6 +33,7 @@ public record StatementEffect(
     boolean isDoubtful,
     Set<String> tables,
     Set<String> steady,
+    Set<String> closed,
     RowChanges changes,
     List<Notification> notifications,
     @Nullable LoggedStatement statement) {
@@ -67,7 +70,7 @@ public record StatementEffect(
 
   public byte[] encode() {
     ByteWriter out = new ByteWriter().i64(version).flag(isChecked).flag(isDoubtful);
-    for (Set<String> names : List.of(tables, steady)) {
+    for (Set<String> names : List.of(tables, steady, closed)) {
       out.i32(names.size());
       new TreeSet<>(names).forEach(out::text);
     }
@@ -89,6 +92,7 @@ public record StatementEffect(
               in.i64(),
               in.flag(),
               in.flag(),
+              names(in),
               names(in),
               names(in),
               RowChanges.decode(in.bytes(Integer.MAX_VALUE)),

@@ -79,15 +79,17 @@ final class RowStatement {
       return execute(step, checked, isBulk, null, Map.of());
     } else if (step.isCounted() && step.drawnSequences().stream().allMatch(run.schema::isShared)) {
       List<Long> ids = sequences.idsOrNull(step, checked);
-      return ids == null || !sequences.hasLocks(step)
-          ? sequences.askForIds(step)
-          : execute(step, checked, isBulk, ids, Map.of());
+      return sequences.withLocks(
+          step,
+          ids == null ? sequences.askForIds(step) : execute(step, checked, isBulk, ids, Map.of()));
     }
     Map<String, SequenceState> before = sequences.positions(step, checked);
-    return sequences.atSequences(positioned ->
-        positioned || isPositioned
-            ? execute(step, checked, isBulk, null, positioned ? before : Map.of())
-            : sequences.awaitSchema());
+    return sequences.withLocks(
+        step,
+        sequences.atSequences(positioned ->
+            positioned || isPositioned
+                ? execute(step, checked, isBulk, null, positioned ? before : Map.of())
+                : sequences.awaitSchema()));
   }
 
   /**
@@ -158,16 +160,17 @@ final class RowStatement {
                 run.circumstances(),
                 recording.checksum());
       }
-      Reply request = sequences.accountOrNull(step, checked, engine, before, trace.rows());
+      Reply request =
+          sequences.accountOrNull(step, checked, engine, before, trace.rows(), trace.tables());
       if (request != null) {
         run.workspace.undoStatement();
         return request;
       }
-      int count = run.workspace.count();
+      int lastCall = run.workspace.lastCall();
       Reply reply =
           outcome.done(
               step, engine, trace, statement, run.schema, recording != null && recording.hasRows());
-      if (!then.isEmpty() && run.workspace.count() > count) {
+      if (!then.isEmpty() && run.workspace.lastCall() > lastCall) {
         run.workspace.onSavepointAhead();
       }
       return reply;
@@ -186,7 +189,8 @@ final class RowStatement {
       // It may have failed on a value that was not reserved for it.
       Reply request =
           kind == Engine.FailureKind.STATEMENT && PostgresWorkspace.question(e).isEmpty()
-              ? sequences.accountOrNull(step, checked, engine, before, new RowChanges())
+              ? sequences.accountOrNull(
+                  step, checked, engine, before, new RowChanges(), engine.written(e))
               : null;
       return request != null ? request : run.failed(e);
     } catch (RefusedSql e) {
@@ -219,13 +223,9 @@ final class RowStatement {
         isBulk);
   }
 
-  /**
-   * Whether the step has an effect if it succeeds, and that is complete when its one statement
-   * returns.
-   */
+  /** Whether the step is complete when its one statement returns. */
   private boolean isFollowedByNothing(AnalyzedStep step) {
     return !step.batch()
-        && !step.onlyReads()
         && !step.has(Trait.CODE)
         && !run.call.isLast()
         && !step.statements().getFirst().keys().wanted();

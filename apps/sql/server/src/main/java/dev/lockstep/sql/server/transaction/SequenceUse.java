@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
@@ -31,9 +30,10 @@ final class SequenceUse {
     Sequences sequences = schema.database().sequences();
     Map<String, SequenceState> positions = schema.positions();
     for (DrawnRange range : ranges) {
-      String name = sequences.sequenceOf(range.source());
-      if (name != null && schema.isShared(name)) {
-        positions.put(name, sequences.startOf(range));
+      for (String name : positions.keySet()) {
+        if (schema.isShared(name) && schema.source(name).equals(range.source())) {
+          positions.put(name, sequences.startOf(range));
+        }
       }
     }
     return positions;
@@ -44,10 +44,9 @@ final class SequenceUse {
    * which fewer were reserved.
    */
   static Map<String, Integer> account(
-      Sequences sequences,
+      WorkspaceSchema schema,
       AnalyzedStep step,
       List<DrawnRange> ranges,
-      Set<String> own,
       Map<String, SequenceState> before,
       Map<String, SequenceState> after,
       RowChanges changes) {
@@ -56,16 +55,16 @@ final class SequenceUse {
     Map<String, Integer> needed = new TreeMap<>();
     for (Map.Entry<String, SequenceState> each : after.entrySet()) {
       SequenceState start = Objects.requireNonNull(before.get(each.getKey()));
-      boolean isSet = step.has(Trait.SETS_SEQUENCE) || own.contains(each.getKey());
-      String source = sequences.source(each.getKey());
+      boolean isOwn = !schema.isShared(each.getKey());
+      boolean isSet = step.has(Trait.SETS_SEQUENCE) || isOwn;
       long drawn = start.drawnUntil(each.getValue());
       if (isSet && !start.equals(each.getValue())) {
         changes.sequences().put(each.getKey(), each.getValue());
-        if (!own.contains(each.getKey())) {
+        if (!isOwn) {
           changes.sequencesBefore().put(each.getKey(), start);
         }
-      } else if (!isSet && drawn > reserved.getOrDefault(source, 0)) {
-        needed.put(source, (int) Math.min(Integer.MAX_VALUE, drawn));
+      } else if (!isSet && drawn > reserved.getOrDefault(schema.source(each.getKey()), 0)) {
+        needed.put(schema.source(each.getKey()), (int) Math.min(Integer.MAX_VALUE, drawn));
       }
     }
     return needed;
@@ -75,14 +74,14 @@ final class SequenceUse {
    * Takes the sequences that a step has set out of its changes, unless they are its transaction's
    * own.
    */
-  static List<SequenceMove> takeMoves(RowChanges changes) {
+  static List<SequenceMove> takeMoves(WorkspaceSchema schema, RowChanges changes) {
     List<SequenceMove> moves = new ArrayList<>();
     changes
         .sequencesBefore()
         .forEach((name, from) ->
             moves.add(
                 new SequenceMove(
-                    name,
+                    schema.sharedName(name),
                     place(from),
                     place(Objects.requireNonNull(changes.sequences().remove(name))))));
     changes.sequencesBefore().clear();

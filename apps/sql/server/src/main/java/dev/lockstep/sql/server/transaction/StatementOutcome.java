@@ -61,7 +61,8 @@ final class StatementOutcome {
       boolean mayBeForged)
       throws SQLException, RefusedSql {
     RowChanges rows = trace.rows();
-    List<SequenceMove> moves = run.header.isAlone() ? List.of() : SequenceUse.takeMoves(rows);
+    List<SequenceMove> moves =
+        run.header.isAlone() ? List.of() : SequenceUse.takeMoves(run.schema, rows);
     for (String name : rows.sequences().keySet()) {
       if (step.has(Trait.DRAWS) && run.schema.held().contains(name)) {
         throw Sequences.held(name);
@@ -124,6 +125,7 @@ final class StatementOutcome {
             moves);
     StepResult result = step.batch() ? new StepResult.Batch(run.results) : run.results.getFirst();
     if (!hasEffect) {
+      run.workspace.onDone(run.call.index());
       return run.reply(result, notes);
     }
     byte[] encoded = effect.encode();
@@ -139,7 +141,8 @@ final class StatementOutcome {
     } else if (after.isChanged() || effect.isExecuted()) {
       engine.requireRoomForLocks();
     }
-    run.workspace.add(encoded, heapBytes, after.with(rows.sequences()));
+    run.workspace.onDone(run.call.index());
+    run.workspace.add(encoded, heapBytes, effect.closed(), after.with(rows.sequences()));
     return run.reply(new StepResult.Wrote(result, encoded), notes);
   }
 
@@ -166,6 +169,8 @@ final class StatementOutcome {
       WorkspaceSchema after,
       boolean mayBeForged)
       throws SQLException {
+    Set<String> closed =
+        step.has(Trait.LOCKS_TABLE) || step.defines() ? engine.tablesClosedToWriters() : Set.of();
     return new StatementEffect(
         run.header.isPinned() ? run.header.snapshot() : run.version(),
         run.call.isLast() || !after.database().workspaces().defers(),
@@ -174,9 +179,10 @@ final class StatementOutcome {
                 && !SessionScope.settingsOf(run.call.schema()).isEmpty()),
         trace.tables().stream().map(run.database.workspaces()::root).collect(Collectors.toSet()),
         // In PostgreSQL a snapshot that follows the lock has all commits of earlier writers.
-        step.has(Trait.LOCKS_TABLE) && run.header.isPinned()
-            ? engine.tablesClosedToWriters()
-            : steady.tables(),
+        step.has(Trait.LOCKS_TABLE) && run.header.isPinned() ? closed : steady.tables(),
+        closed.stream()
+            .filter(table -> !run.workspace.closed().contains(table))
+            .collect(Collectors.toSet()),
         trace.rows(),
         trace.notifications().stream()
             .map(each -> new Notification(each.channel(), each.payload(), run.header.origin()))

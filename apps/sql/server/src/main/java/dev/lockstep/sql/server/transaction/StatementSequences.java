@@ -2,6 +2,7 @@ package dev.lockstep.sql.server.transaction;
 
 import dev.lockstep.sql.message.Drawn;
 import dev.lockstep.sql.message.DrawnId;
+import dev.lockstep.sql.message.DrawnRange;
 import dev.lockstep.sql.message.Notes;
 import dev.lockstep.sql.message.SessionMessage.Reply;
 import dev.lockstep.sql.message.SessionMessage.State;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,9 @@ final class StatementSequences {
 
   private final StatementRun run;
   private Drawn drawn = Drawn.NONE;
+
+  /** The tables that it has written, as far as a run has shown them. */
+  private Set<String> written = Set.of();
 
   StatementSequences(StatementRun run) {
     this.run = run;
@@ -114,17 +119,14 @@ final class StatementSequences {
   @Nullable List<Long> idsOrNull(AnalyzedStep step, SqlStep.Checked checked) throws RefusedSql {
     List<String> names = step.drawnSequences();
     List<String> sources = sources(step);
-    List<DrawnId> given =
-        checked.step() instanceof SqlStep.Batch batch
-            ? batch.ids()
-            : ((SqlStep.Execute) checked.step()).ids();
+    List<DrawnId> given = ids(checked);
     if (!given.stream().map(DrawnId::source).toList().equals(sources)) {
       return null;
     }
     List<Long> ids = new ArrayList<>();
     Map<String, Long> last = new HashMap<>();
     for (int i = 0; i < given.size(); i++) {
-      if (!run.database.sequences().isCurrent(names.get(i), given.get(i))) {
+      if (!run.database.sequences().isCurrent(run.schema.sharedName(names.get(i)), given.get(i))) {
         return null;
       }
       ids.add(run.database.sequences().value(sources.get(i), given.get(i).value()));
@@ -134,48 +136,49 @@ final class StatementSequences {
     return ids;
   }
 
+  private static List<DrawnId> ids(SqlStep.Checked checked) {
+    return checked.step() instanceof SqlStep.Batch batch
+        ? batch.ids()
+        : ((SqlStep.Execute) checked.step()).ids();
+  }
+
+  Reply askForIds(AnalyzedStep step) {
+    return run.reply(new StepResult.NeedsIds(sources(step)), Notes.NONE);
+  }
+
   /**
-   * Asks the client for the values. As in PostgreSQL, they are drawn only once the statement has
-   * the lock on its table, and nobody is changing their sequences.
+   * Holds a request for values back until the statement has the locks on its tables, and nobody is
+   * changing the sequences, as PostgreSQL does. Any other reply passes.
    */
-  @Nullable Reply askForIds(AnalyzedStep step) throws SQLException {
-    Reply request = run.reply(new StepResult.NeedsIds(sources(step)), Notes.NONE);
-    Reply reply =
-        step.numberedTables().isEmpty()
-            ? request
+  @Nullable Reply withLocks(AnalyzedStep step, @Nullable Reply reply) throws SQLException {
+    if (reply == null || !reply.result().needsValues()) {
+      return reply;
+    }
+    boolean isCounted = reply.result() instanceof StepResult.NeedsIds;
+    Set<String> tables = isCounted ? step.numberedTables() : written;
+    Reply locked =
+        tables.isEmpty()
+            ? reply
             : run.undoing(() -> {
               PostgresWorkspace engine = run.open();
               return run.task.stoppable(
                   engine,
                   Waiting.PLAIN,
                   () -> {
-                    engine.lockAsWriter(step.numberedTables(), run.call.lockMillis(), true);
-                    return request;
+                    engine.lockAsWriter(tables, run.call.lockMillis());
+                    return reply;
                   });
             });
-    return request.equals(reply) && run.host.isTaken(step.drawnSequences(), run.workspace)
+    return isCounted
+            && reply.equals(locked)
+            && run.host.isTaken(step.drawnSequences(), run.workspace)
         ? awaitSchema()
-        : reply;
-  }
-
-  /** Whether the master still has the locks of {@link #askForIds}, or gets them back at once. */
-  boolean hasLocks(AnalyzedStep step) throws SQLException {
-    if (run.turn != Turn.LEAD || step.numberedTables().isEmpty()) {
-      return true;
-    }
-    try {
-      run.open().lockAsWriter(step.numberedTables(), run.call.lockMillis(), false);
-      return true;
-    } catch (SQLException e) {
-      run.requireWorking(e);
-      run.workspace.undoStatement();
-      return false;
-    }
+        : locked;
   }
 
   /** See {@link Sequences#source}. */
   private List<String> sources(AnalyzedStep step) {
-    return step.drawnSequences().stream().map(run.database.sequences()::source).toList();
+    return step.drawnSequences().stream().map(run.schema::source).toList();
   }
 
   /** Where the engine's sequences are set for any other step. */
@@ -212,27 +215,34 @@ final class StatementSequences {
     return new Drawn(values, drawn.last());
   }
 
-  /** Asks for values if the step has drawn more than were reserved. */
+  /**
+   * Asks for values if the step has drawn more than were reserved, or if they were reserved before
+   * a transaction ended for whose lock on a table it would have waited.
+   */
   @Nullable Reply accountOrNull(
       AnalyzedStep step,
       SqlStep.Checked checked,
       PostgresWorkspace engine,
       Map<String, SequenceState> before,
-      RowChanges changes)
+      RowChanges changes,
+      Set<String> tables)
       throws SQLException {
+    written = tables;
     if (before.isEmpty()) {
-      return null;
+      return ids(checked).stream().mapToLong(DrawnId::position).min().stream()
+              .anyMatch(this::isOvertaken)
+          ? askForIds(step)
+          : null;
     }
     Map<String, SequenceState> after = engine.transaction().control().positions(before);
     Map<String, Integer> needed =
-        SequenceUse.account(
-            run.database.sequences(),
-            step,
-            checked.ranges(),
-            run.schema.own().keySet(),
-            before,
-            after,
-            changes);
+        SequenceUse.account(run.schema, step, checked.ranges(), before, after, changes);
+    for (DrawnRange range : checked.ranges()) {
+      if (isOvertaken(range.position())
+          && run.database.sequences().sequenceOf(range.source()) != null) {
+        needed.putIfAbsent(range.source(), range.count());
+      }
+    }
     if (!needed.isEmpty()) {
       return run.reply(new StepResult.NeedsRanges(needed), Notes.NONE);
     }
@@ -243,5 +253,13 @@ final class StatementSequences {
     drawn = engine.drawn(after.keySet());
     drawn = step.has(Trait.DRAWS) ? drawn : new Drawn(drawn.values(), "");
     return null;
+  }
+
+  private boolean isOvertaken(long position) {
+    return run.database
+        .history()
+        .wasClosedSince(
+            written.stream().map(run.database.workspaces()::root).collect(Collectors.toSet()),
+            position);
   }
 }

@@ -11,10 +11,11 @@ import dev.lockstep.sql.server.statement.StatementEffect;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -25,14 +26,16 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Workspace {
-  /** The transaction after one more effect. */
-  @SuppressWarnings("ArrayRecordComponent")
-  private record Link(byte[] digest, long heapBytes) {}
-
   /**
-   * One of the engine's, with the count of the effects before it and the schema that they leave.
+   * The transaction after one more effect.
+   *
+   * @param closed see {@link StatementEffect#closed}, for all its effects
    */
-  private record Savepoint(int count, WorkspaceSchema schema) {}
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Link(byte[] digest, long heapBytes, Set<String> closed) {}
+
+  /** One of the engine's, with the last call, the count of the effects and the schema before it. */
+  private record Savepoint(int call, int count, WorkspaceSchema schema) {}
 
   /** Each depth makes another text of a statement for the engine to prepare. */
   private static final int DEPTH_AHEAD_MAX = 8;
@@ -46,6 +49,7 @@ public final class Workspace {
   private volatile WorkspaceSchema schema;
   private volatile @Nullable PostgresWorkspace engine;
   private long snapshot = Header.NO_SNAPSHOT;
+  private int lastCall = Position.NO_CALL;
 
   /** Whether the server has ended its session. */
   private volatile boolean lacksLocks;
@@ -65,7 +69,7 @@ public final class Workspace {
     engines = database.workspaces();
     committed = WorkspaceSchema.of(database);
     schema = committed;
-    chain.add(new Link(Certificate.start(), 0));
+    chain.add(new Link(Certificate.start(), 0, Set.of()));
     this.host = host;
   }
 
@@ -186,57 +190,69 @@ public final class Workspace {
     return !lacksLocks;
   }
 
-  /** Undoes the effects after a position; false if it does not have those before. */
+  /** Undoes the calls after a position; false if it does not have the effects before it. */
   boolean moveTo(Position position) throws SQLException {
     int count = position.count();
     if (count < 0
         || count > count()
         || !Arrays.equals(chain.get(count).digest, position.digest())) {
       return false;
-    } else if (count == count()) {
-      return true;
-    } else if (count == 0) {
-      undoAll();
-      return true;
+    } else if (position.call() >= lastCall) {
+      return count == count();
     }
-    int depth = savepoints.stream().map(Savepoint::count).toList().indexOf(count);
-    if (depth >= 0) {
-      savepoints.subList(depth + 1, savepoints.size()).clear();
-      undoStatement();
+    int depth = depthAt(position.call());
+    if (depth == 0 || position.call() == Position.NO_CALL) {
+      if (count == 0) {
+        undoAll();
+      }
+      return count == 0;
+    } else if (savepoints.get(depth - 1).count != count) {
+      return false;
     }
-    return depth >= 0;
+    savepoints.subList(depth, savepoints.size()).clear();
+    undoStatement();
+    return true;
+  }
+
+  /** How many savepoints were set before anything that has followed a call. */
+  private int depthAt(int call) {
+    int depth = savepoints.size();
+    while (depth > 0 && savepoints.get(depth - 1).call > call) {
+      depth--;
+    }
+    return depth;
   }
 
   /**
    * The engine, with a savepoint to which {@link #undoStatement} returns.
    *
-   * @param wanted the counts at which earlier savepoints are kept
+   * @param wanted see {@link Position#savepoints}
    */
   public PostgresWorkspace begin(String path, boolean readsCommitted, List<Integer> wanted)
       throws SQLException {
     PostgresWorkspace open = engine == null ? engines.open(path, readsCommitted) : engine;
     engine = open;
-    if (!savepoints.isEmpty() && savepoints.getLast().count == count()) {
+    if (!savepoints.isEmpty() && savepoints.getLast().call == lastCall) {
       return open;
     }
-    Set<Integer> kept = new HashSet<>(wanted);
-    int depth = savepoints.size();
-    while (depth > 0 && !kept.contains(savepoints.get(depth - 1).count)) {
-      depth--;
-    }
+    int depth =
+        wanted.stream()
+            .filter(call -> call < lastCall)
+            .max(Integer::compare)
+            .map(this::depthAt)
+            .orElse(0);
     if (depth < savepoints.size()) {
       open.release(depth);
       savepoints.subList(depth, savepoints.size()).clear();
     }
     open.savepoint(savepoints.size());
-    savepoints.add(new Savepoint(count(), schema));
+    savepoints.add(new Savepoint(lastCall, count(), schema));
     return open;
   }
 
   /**
    * A text that follows a statement and sets the savepoint for the next one, which saves a round
-   * trip. It may be empty. If it is not, {@link #onSavepointAhead} must follow the statement's
-   * effect.
+   * trip. It may be empty. If it is not, {@link #onSavepointAhead} must follow {@link #onDone}.
    */
   String savepointAhead() {
     return savepoints.size() < DEPTH_AHEAD_MAX
@@ -245,7 +261,7 @@ public final class Workspace {
   }
 
   void onSavepointAhead() {
-    savepoints.add(new Savepoint(count(), schema));
+    savepoints.add(new Savepoint(lastCall, count(), schema));
   }
 
   /** Returns to the last savepoint. */
@@ -255,18 +271,39 @@ public final class Workspace {
     Objects.requireNonNull(engine).rollBackTo(depth);
     chain.subList(savepoints.getLast().count + 1, chain.size()).clear();
     schema = savepoints.getLast().schema;
+    lastCall = savepoints.getLast().call;
     definingSinceNanos = schema().isChanged() ? definingSinceNanos : null;
   }
 
-  /** Adds the effect of the statement that was just run. */
-  public void add(byte[] effect, long heapBytes, WorkspaceSchema after) {
+  /** The statement that was just run stands, with its locks. */
+  public void onDone(int call) {
+    lastCall = Math.max(call, lastCall + 1);
+  }
+
+  int lastCall() {
+    return lastCall;
+  }
+
+  /** The tables that its effects have {@linkplain StatementEffect#closed closed}. */
+  Set<String> closed() {
+    return chain.getLast().closed;
+  }
+
+  /** Adds the effect of that statement. */
+  public void add(byte[] effect, long heapBytes, Set<String> closed, WorkspaceSchema after) {
     schema = after;
     if (schema.isChanged() && definingSinceNanos == null) {
       definingSinceNanos = System.nanoTime();
       host.onDefined(this);
     }
     tenure = count() == 0 ? host.tenure() : tenure;
-    chain.add(new Link(Certificate.link(digest(), effect), heapBytes() + heapBytes));
+    chain.add(
+        new Link(
+            Certificate.link(digest(), effect),
+            heapBytes() + heapBytes,
+            closed.isEmpty()
+                ? closed()
+                : Stream.concat(closed().stream(), closed.stream()).collect(Collectors.toSet())));
   }
 
   /** Frees its locks. Only a pinned snapshot stays. */
@@ -313,6 +350,7 @@ public final class Workspace {
   private void forget() {
     chain.subList(1, chain.size()).clear();
     savepoints.clear();
+    lastCall = Position.NO_CALL;
     export = null;
     schema = committed;
     definingSinceNanos = null;

@@ -6,6 +6,7 @@ import dev.lockstep.sql.server.engine.SequenceState;
 import dev.lockstep.sql.server.engine.TableInfo;
 import dev.lockstep.sql.server.state.Database;
 import dev.lockstep.sql.server.state.DatabaseBroken;
+import dev.lockstep.sql.server.state.Sequences;
 import dev.lockstep.sql.server.statement.LoggedStatement;
 import java.sql.SQLException;
 import java.util.Map;
@@ -18,16 +19,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The tables and sequences as one transaction has them. Sequences that it has made or changed are
- * its own: it draws from them without reserving, and its commit sets them.
+ * its own: it draws from them without reserving, and its commit sets them. As in PostgreSQL,
+ * another name or owner is no such change, so a rollback gives no values back.
  *
- * @param shared the other sequences; null for all of the group's
+ * @param shared the other sequences, with the names that the group has for them; null for all of
+ *     the group's
  * @param origins where the group's sequences stood when it made them its own
  * @param held its own ones that go on where one has stood that waits since a restore
  */
 @NullMarked
 record WorkspaceSchema(
     Database database,
-    @Nullable Set<String> shared,
+    @Nullable Map<String, String> shared,
     Map<String, SequenceState> own,
     Map<String, SequenceState> origins,
     Set<String> held) {
@@ -42,14 +45,28 @@ record WorkspaceSchema(
   }
 
   boolean isShared(String sequence) {
-    return shared == null || shared.contains(sequence);
+    return shared == null || shared.containsKey(sequence);
+  }
+
+  /** The group's name for a shared sequence. */
+  String sharedName(String sequence) {
+    return shared == null ? sequence : shared.getOrDefault(sequence, sequence);
+  }
+
+  /** See {@link Sequences#source}. */
+  String source(String sequence) {
+    return database.sequences().source(sharedName(sequence));
   }
 
   /** Where all its sequences stand now. May be changed. */
   Map<String, SequenceState> positions() {
-    Map<String, SequenceState> positions = database.sequences().states();
-    positions.keySet().removeIf(name -> !isShared(name));
-    positions.putAll(own);
+    Map<String, SequenceState> ofGroup = database.sequences().states();
+    if (shared == null) {
+      return ofGroup;
+    }
+    Map<String, SequenceState> positions = new TreeMap<>(own);
+    shared.forEach(
+        (name, sharedName) -> positions.put(name, Objects.requireNonNull(ofGroup.get(sharedName))));
     return positions;
   }
 
@@ -100,14 +117,14 @@ record WorkspaceSchema(
     database.tables().forEach(table -> renamed.remove(table.qualified()));
     engine.lock(renamed);
 
-    gone.keySet().removeAll(own.keySet());
-    Set<String> stillShared = new TreeSet<>(gone.keySet());
-    stillShared.retainAll(now.keySet());
-    stillShared.removeAll(engine.ownSequences());
-    gone.keySet().removeAll(stillShared);
-    now.keySet().removeAll(stillShared);
-    Map<String, SequenceState> allOrigins =
-        new TreeMap<>(own.keySet().containsAll(now.keySet()) ? Map.of() : gone);
+    Map<String, String> stillShared = sharedIn(changed);
+    now.keySet().removeAll(stillShared.keySet());
+    Map<String, SequenceState> allOrigins = new TreeMap<>();
+    if (!own.keySet().containsAll(now.keySet())) {
+      gone.keySet().removeAll(own.keySet());
+      gone.forEach((name, state) -> allOrigins.put(sharedName(name), state));
+      stillShared.values().forEach(allOrigins::remove);
+    }
     allOrigins.putAll(origins);
     Set<String> nowHeld = new TreeSet<>(now.keySet());
     nowHeld.removeIf(name ->
@@ -117,6 +134,22 @@ record WorkspaceSchema(
                     && Objects.equals(
                         origin.getValue().next(), Objects.requireNonNull(now.get(name)).next())));
     return new WorkspaceSchema(changed, stillShared, now, allOrigins, nowHeld);
+  }
+
+  /** Those of its shared sequences that are still shared after a definition. */
+  private Map<String, String> sharedIn(Database changed) {
+    Map<String, String> still = new TreeMap<>();
+    changed
+        .engine()
+        .control()
+        .sequencesByFile()
+        .forEach((file, name) -> {
+          String earlier = database.engine().control().sequencesByFile().get(file);
+          if (earlier != null && isShared(earlier)) {
+            still.put(name, sharedName(earlier));
+          }
+        });
+    return still;
   }
 
   /**
