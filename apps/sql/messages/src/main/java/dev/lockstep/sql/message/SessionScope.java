@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The search path and the settings of a PostgreSQL session. Its {@link #text} may stand wherever a
@@ -37,6 +38,9 @@ public record SessionScope(List<String> path, Map<String, String> settings, bool
           "timezone", Pattern.compile("(?i)(?!.*(localtime|posixrules))[-+\\w/:<>,.' ]{1,100}"),
           "intervalstyle", Pattern.compile("postgres|postgres_verbose|sql_standard|iso_8601"),
           "datestyle", Pattern.compile("ISO, (MDY|DMY|YMD)"));
+
+  /** Each statement needs its scope several times, and most sessions have the same. */
+  private static volatile Map.@Nullable Entry<String, SessionScope> lastParsed;
 
   /** Throws {@link IllegalArgumentException} with a sentence for what replicas do not accept. */
   public SessionScope {
@@ -79,6 +83,10 @@ public record SessionScope(List<String> path, Map<String, String> settings, bool
 
   /** Reads a {@link #text}; throws like the constructor. */
   public static SessionScope parse(String text) {
+    Map.Entry<String, SessionScope> last = lastParsed;
+    if (last != null && last.getKey().equals(text)) {
+      return last.getValue();
+    }
     String[] parts = text.split(SEPARATOR, -1);
     List<String> path = new ArrayList<>();
     Map<String, String> settings = new TreeMap<>();
@@ -89,7 +97,9 @@ public record SessionScope(List<String> path, Map<String, String> settings, bool
         settings.put(parts[i], parts[i + 1]);
       }
     }
-    return new SessionScope(path, settings, wantsText(text));
+    SessionScope scope = new SessionScope(path, settings, wantsText(text));
+    lastParsed = Map.entry(text, scope);
+    return scope;
   }
 
   /** The settings of a scope's text; none for the name of a schema. */

@@ -108,6 +108,21 @@ class PostgresRulesTest extends RulesContract {
   }
 
   @Test
+  void statementsAndFunctionsFollowAColumnsNewType() throws SQLException {
+    run(
+        "create table kept (n int)",
+        "insert into kept values (1)",
+        "create function halved() returns text language plpgsql as $$ declare v kept.n%type := 3; begin return v / 2; end $$");
+    assertThat(rows("select n from kept")).isEqualTo("1");
+    run("alter table kept alter n type float8");
+    assertThat(rows("select n from kept")).isEqualTo("1.0");
+
+    assertThat(rows("select halved()")).isEqualTo("1.5");
+    run("alter table kept alter n type int");
+    assertThat(rows("select halved()")).isEqualTo("1");
+  }
+
+  @Test
   void resultsShowTheNewNameOfARenamedType() throws SQLException {
     run(
         "create type mood as enum ('glad')",

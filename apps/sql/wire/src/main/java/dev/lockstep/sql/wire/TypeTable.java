@@ -26,9 +26,7 @@ record TypeTable(Map<String, PgType> byName, Map<Integer, PgType> byOid) {
       table.byName.put(name, type);
       table.byOid.put(type.oid(), type);
     }
-    // The engine's driver reports these for columns with a sequence.
-    Map.of("smallserial", "int2", "serial", "int4", "bigserial", "int8")
-        .forEach((alias, name) -> table.byName.put(alias, table.named(name)));
+
     return table;
   }
 

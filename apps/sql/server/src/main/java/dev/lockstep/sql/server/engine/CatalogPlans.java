@@ -46,9 +46,4 @@ final class CatalogPlans {
       }
     }
   }
-
-  /** Before {@code DEALLOCATE ALL}. */
-  static void forget(Connection connection) {
-    NAMES.remove(connection);
-  }
 }

@@ -47,11 +47,10 @@ final class JdbcConnection {
   private Consumer<ServerErrorMessage> listenerOrNull;
 
   /**
-   * Whether the schema has changed while it was in use. The driver still knows the earlier names.
+   * The {@linkplain JdbcEngine#generation generation} of the first thing that it {@link
+   * #remember}s; 0 if there is none.
    */
-  private boolean isStale;
-
-  private boolean hasOldPlans;
+  private long remembered;
 
   /** The savepoint that stands for its transaction within a {@link PostgresOuterTransaction}. */
   private final String savepointOrNull;
@@ -75,34 +74,29 @@ final class JdbcConnection {
     return jdbc;
   }
 
-  /**
-   * Its transaction goes on in another schema than the one for which its statements were prepared.
-   */
+  /** It goes on in this schema, which may be that of its own transaction. */
   void follow(JdbcEngine view) {
     engine = view;
-    isStale = true;
-    hasOldPlans = true;
   }
 
   /**
-   * Only before a statement of the application, so that definitions in a row keep their {@link
-   * CatalogPlans}.
+   * A prepared statement keeps the types of its parameters and columns, so the text of one that
+   * uses the application's tables names the schema's generation.
    */
-  private void dropOldPlans() throws SQLException {
-    if (hasOldPlans) {
-      closeStatements();
-      CatalogPlans.forget(jdbc);
-      run("DEALLOCATE ALL; DISCARD PLANS");
-      hasOldPlans = false;
-    }
+  private String current(String sql) {
+    return "/* " + engine.generation() + " */ " + sql;
   }
 
-  void markStale() {
-    isStale = true;
+  /**
+   * It may keep something of the present schema, whatever is defined later: PL/pgSQL the types of a
+   * function's variables, and the driver the names of types.
+   */
+  void remember() {
+    remembered = remembered == 0 ? engine.generation() : remembered;
   }
 
   boolean isStale() {
-    return isStale;
+    return remembered != 0 && remembered != engine.generation();
   }
 
   /** Names without a schema are sought there from now on. Within a transaction or before one. */
@@ -204,8 +198,8 @@ final class JdbcConnection {
       SqlStatement.Keys keys,
       boolean asText)
       throws SQLException {
-    dropOldPlans();
-    Prepared known = prepare(sql, keys);
+    String text = current(sql);
+    Prepared known = prepare(text, keys);
     PreparedStatement statement = known.statement;
     try {
       statement.setMaxRows(maxRows);
@@ -216,7 +210,7 @@ final class JdbcConnection {
           List<SqlColumn> columns = known.columnsOrNull;
           if (columns == null || !JdbcRows.haveTypes(results.getMetaData(), columns)) {
             columns = JdbcRows.columns(results.getMetaData());
-            prepared.put(new Key(sql, keys), new Prepared(statement, columns));
+            prepared.put(new Key(text, keys), new Prepared(statement, columns));
           }
           return SqlResult.ofRows(read(results, columns, asText));
         }
@@ -238,8 +232,7 @@ final class JdbcConnection {
 
   /** Executes a change once with each list of values; returns how many rows each changed. */
   long[] executeBatch(String sql, List<List<SqlParameter>> values) throws SQLException {
-    dropOldPlans();
-    return executeBatch(prepare(sql, SqlStatement.Keys.NONE).statement, values);
+    return executeBatch(prepare(current(sql), SqlStatement.Keys.NONE).statement, values);
   }
 
   private long[] executeBatch(PreparedStatement statement, List<List<SqlParameter>> values)
@@ -263,7 +256,7 @@ final class JdbcConnection {
       throw new SQLException("the result has no columns; select at least one value", "0A000");
     }
     return JdbcRows.read(
-        results, asText || isStale ? engine.withCurrentTypes(results, columns) : columns, asText);
+        results, engine.withCurrentTypes(results, columns, asText ? "" : schema), asText);
   }
 
   /** Takes a column of the current row. */
@@ -273,7 +266,7 @@ final class JdbcConnection {
 
   void forEachRow(String sql, Reader reader, EngineTransaction.RowConsumer consumer)
       throws SQLException {
-    try (PreparedStatement statement = jdbc.prepareStatement(sql)) {
+    try (PreparedStatement statement = jdbc.prepareStatement(current(sql))) {
       statement.setFetchSize(RowBatches.FETCH_ROWS_MIN);
       long longestRow = 0;
       try (ResultSet results = statement.executeQuery()) {
@@ -303,8 +296,7 @@ final class JdbcConnection {
   }
 
   SqlDescription describe(String sql) throws SQLException {
-    dropOldPlans();
-    try (PreparedStatement statement = jdbc.prepareStatement(sql)) {
+    try (PreparedStatement statement = jdbc.prepareStatement(current(sql))) {
       List<String> parameters = new ArrayList<>();
       ParameterMetaData takes = statement.getParameterMetaData();
       for (int i = 1; i <= takes.getParameterCount(); i++) {
@@ -327,9 +319,11 @@ final class JdbcConnection {
 
   /** A nested one does not know for which settings those before it have planned. */
   void discardPlansUnlessFor(String settings) throws SQLException {
-    if (isNested() || !settings.equals(plannedFor)) {
+    remember();
+    String wanted = current(settings);
+    if (isNested() || !wanted.equals(plannedFor)) {
       run("DISCARD PLANS");
-      plannedFor = settings;
+      plannedFor = wanted;
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** What engines that are reached by JDBC have in common: connections, and their reuse. */
 abstract class JdbcEngine implements Engine {
@@ -24,6 +25,10 @@ abstract class JdbcEngine implements Engine {
   /** Answers that differ between replicas, or are no business of clients. */
   private static final Set<String> PRIVATE_PROPERTIES =
       Set.of("getURL", "getUserName", "isReadOnly", "hashCode", "toString");
+
+  private static final AtomicLong GENERATIONS = new AtomicLong();
+
+  private volatile long generation = GENERATIONS.incrementAndGet();
 
   // Guarded by this.
   private final Deque<JdbcConnection> idle = new ArrayDeque<>();
@@ -46,8 +51,32 @@ abstract class JdbcEngine implements Engine {
   }
 
   /** The columns of a result, with names of types that do not depend on the connection's past. */
-  List<SqlColumn> withCurrentTypes(ResultSet results, List<SqlColumn> columns) throws SQLException {
-    return columns;
+  abstract List<SqlColumn> withCurrentTypes(
+      ResultSet results, List<SqlColumn> columns, String schema) throws SQLException;
+
+  /** A number that no other state of the schema has. */
+  final long generation() {
+    return generation;
+  }
+
+  /**
+   * A definition has been made. A new connection costs more than most definitions, so those stay
+   * that cannot remember anything of it.
+   *
+   * @param isLocal see {@link EngineControl.Change#isLocal}. Otherwise types may have other names
+   *     than the driver knows
+   */
+  final void onDefined(boolean isLocal) {
+    generation = GENERATIONS.incrementAndGet();
+    List<JdbcConnection> dropped;
+    synchronized (this) {
+      if (!isLocal) {
+        outdated.addAll(inUse);
+      }
+      dropped = idle.stream().filter(each -> !isLocal || each.isStale()).toList();
+      idle.removeAll(dropped);
+    }
+    dropped.forEach(JdbcConnection::discard);
   }
 
   /** Takes a connection for a while. */
@@ -71,6 +100,7 @@ abstract class JdbcEngine implements Engine {
 
   /** Gives it back, without an open transaction. */
   final void giveBack(JdbcConnection connection, boolean reusable) {
+    connection.follow(this);
     synchronized (this) {
       inUse.remove(connection);
       if (!outdated.remove(connection)
@@ -84,17 +114,6 @@ abstract class JdbcEngine implements Engine {
       }
     }
     connection.discard();
-  }
-
-  /** Forgets connections that may remember how the tables were. */
-  final void dropIdle() {
-    Deque<JdbcConnection> dropped;
-    synchronized (this) {
-      outdated.addAll(inUse);
-      dropped = new ArrayDeque<>(idle);
-      idle.clear();
-    }
-    dropped.forEach(JdbcConnection::discard);
   }
 
   @Override

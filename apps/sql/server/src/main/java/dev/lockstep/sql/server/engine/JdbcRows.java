@@ -16,6 +16,7 @@ import java.time.OffsetTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -23,8 +24,11 @@ import java.util.UUID;
 /** Results of JDBC as values that are the same on every replica. */
 final class JdbcRows {
   /** The types whose values stay objects where the others are text. */
-  private static final Set<String> EXACT =
-      Set.of("bool", "bytea", "oid", "int2", "int4", "int8", "smallserial", "serial", "bigserial");
+  private static final Set<String> EXACT = Set.of("bool", "bytea", "oid", "int2", "int4", "int8");
+
+  /** The driver tells these by what it remembers of a column's default, which may be outdated. */
+  private static final Map<String, String> SERIALS =
+      Map.of("smallserial", "int2", "serial", "int4", "bigserial", "int8");
 
   private JdbcRows() {}
 
@@ -35,11 +39,16 @@ final class JdbcRows {
           new SqlColumn(
               metadata.getColumnLabel(i),
               metadata.getColumnType(i),
-              Objects.requireNonNullElse(metadata.getColumnTypeName(i), ""),
+              typeName(metadata, i),
               metadata.getPrecision(i),
               metadata.getScale(i)));
     }
     return columns;
+  }
+
+  private static String typeName(ResultSetMetaData metadata, int column) throws SQLException {
+    String name = Objects.requireNonNullElse(metadata.getColumnTypeName(column), "");
+    return SERIALS.getOrDefault(name, name);
   }
 
   /** Whether the columns of an earlier result fit: types may follow those of the parameters. */
@@ -47,7 +56,7 @@ final class JdbcRows {
       throws SQLException {
     boolean same = metadata.getColumnCount() == columns.size();
     for (int i = 0; same && i < columns.size(); i++) {
-      same = columns.get(i).typeName().equals(metadata.getColumnTypeName(i + 1));
+      same = columns.get(i).typeName().equals(typeName(metadata, i + 1));
     }
     return same;
   }

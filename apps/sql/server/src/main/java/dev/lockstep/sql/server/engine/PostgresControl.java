@@ -205,11 +205,11 @@ final class PostgresControl implements EngineControl {
     if (outer != null) {
       JdbcConnection nested = outer.nested();
       try {
-        T result = work.on(nested);
-        nested.commit();
-        return result;
-      } finally {
+        return work.on(nested);
+      } catch (SQLException | RuntimeException | Error e) {
         nested.rollbackQuietly();
+        throw e;
+      } finally {
         nested.discard();
       }
     }
@@ -375,8 +375,7 @@ final class PostgresControl implements EngineControl {
           leave(connection, change);
           return checked ? check(connection, change) : new CatalogRows();
         });
-    // The driver caches names of types and columns, and PL/pgSQL their types, for each connection.
-    engine.dropIdle();
+    engine.onDefined(change.isLocal());
   }
 
   /** Refuses a change that was just made; else returns the catalogue after it. */

@@ -136,7 +136,6 @@ public final class PostgresEngine extends JdbcEngine {
   void endOuter(Connection reusableOrNull) {
     spareOrNull = reusableOrNull;
     outerOrNull = null;
-    dropIdle();
   }
 
   private void dropSpare() {
@@ -148,8 +147,9 @@ public final class PostgresEngine extends JdbcEngine {
   }
 
   @Override
-  List<SqlColumn> withCurrentTypes(ResultSet results, List<SqlColumn> columns) throws SQLException {
-    return control.names().ofResult(results, columns);
+  List<SqlColumn> withCurrentTypes(ResultSet results, List<SqlColumn> columns, String schema)
+      throws SQLException {
+    return control.names().ofResult(results, columns, schema);
   }
 
   /**
@@ -306,7 +306,7 @@ public final class PostgresEngine extends JdbcEngine {
 
   @Override
   public void clear() throws SQLException {
-    dropIdle();
+    onDefined(false);
     dropSpare();
     control.forget();
     try (Connection connection = connect();

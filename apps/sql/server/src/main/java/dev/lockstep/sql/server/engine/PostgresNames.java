@@ -17,16 +17,18 @@ import org.postgresql.jdbc.PgResultSet;
  *
  * @param views their qualified names
  * @param sequences the same, by their files
- * @param types the qualified names of the application's, by OID
+ * @param types the application's, by OID
  * @param hasIntervals whether a column or a constraint involves an interval
  */
 @NullMarked
 record PostgresNames(
     Set<String> views,
     Map<Long, String> sequences,
-    Map<Integer, String> types,
+    Map<Integer, Type> types,
     boolean hasIntervals) {
   static final PostgresNames NONE = new PostgresNames(Set.of(), Map.of(), Map.of(), false);
+
+  record Type(String schema, String name) {}
 
   private static final String INTERVALS =
       """
@@ -47,12 +49,11 @@ record PostgresNames(
       """;
 
   static PostgresNames read(Connection connection, CatalogRows rows) throws SQLException {
-    Map<Integer, String> types = new HashMap<>();
+    Map<Integer, Type> types = new HashMap<>();
     rows.all(
             connection,
             TYPES,
-            row ->
-                Map.entry(row.getInt(1), DatabaseSchema.name(row.getString(2), row.getString(3))))
+            row -> Map.entry(row.getInt(1), new Type(row.getString(2), row.getString(3))))
         .forEach(each -> types.put(each.getKey(), each.getValue()));
     return new PostgresNames(
         PostgresCatalog.names(connection, rows, 'v'),
@@ -61,14 +62,24 @@ record PostgresNames(
         !rows.all(connection, INTERVALS, row -> true).isEmpty());
   }
 
-  /** The driver remembers a type's name from its first use, whatever has been renamed since. */
-  List<SqlColumn> ofResult(ResultSet results, List<SqlColumn> columns) throws SQLException {
+  /**
+   * The driver remembers a type's name from its first use, whatever has been renamed since.
+   *
+   * @param schema whose types have plain names, unlike all others
+   */
+  List<SqlColumn> ofResult(ResultSet results, List<SqlColumn> columns, String schema)
+      throws SQLException {
     List<SqlColumn> named = new ArrayList<>();
     for (SqlColumn each : columns) {
-      String type =
-          types.getOrDefault(
-              results.unwrap(PgResultSet.class).getColumnOID(named.size() + 1), each.typeName());
-      named.add(each.named(each.label(), type));
+      Type type = types.get(results.unwrap(PgResultSet.class).getColumnOID(named.size() + 1));
+      named.add(
+          type == null
+              ? each
+              : each.named(
+                  each.label(),
+                  type.schema.equals(schema)
+                      ? type.name
+                      : DatabaseSchema.name(type.schema, type.name)));
     }
     return named;
   }

@@ -190,6 +190,9 @@ public final class PostgresWorkspace {
     if (layout != control.layout()) {
       layout = control.layout();
       transaction.follow(view.engine());
+      if (!control.rows().isPartial()) {
+        connection.remember();
+      }
     }
   }
 
@@ -199,7 +202,7 @@ public final class PostgresWorkspace {
    */
   public Engine fork(PostgresWorkspaces view, int lockMillis) {
     entered = null;
-    connection.markStale();
+
     transaction.forgetSchema();
     return new PostgresEngine(view.engine(), connection.jdbc(), lockMillis);
   }

@@ -114,7 +114,7 @@ class SchedulesTest {
       for (long seed : seeds.toArray()) {
         Schedule schedule = Schedule.draw(seed);
         Fault fault =
-            seed % 10 == 5
+            Math.floorMod(seed, 10) == 5
                 ? Fault.SESSIONS_END
                 : replicas == 1
                     ? Fault.NONE
