@@ -209,6 +209,9 @@ final class BenchCommand implements Callable<Integer> {
     BenchOptions options = options();
     if (growth != null) {
       return runGrowth();
+    } else if (!only.isEmpty()
+        || spec.commandLine().getParseResult().hasMatchedOption("--percent")) {
+      throw bad("--only and --percent need --growth");
     }
     if (overload != null) {
       return runOverload();
@@ -267,13 +270,15 @@ final class BenchCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), "--only takes " + String.join(", ", names));
     } else if (percent < 1 || percent > 10_000) {
       throw new ParameterException(spec.commandLine(), "--percent must be from 1 to 10000");
+    } else if (Files.isRegularFile(growth)) {
+      throw bad("--growth needs a folder, but " + growth + " is a file");
     }
     Files.createDirectories(growth);
     Map<String, GrowthTable> tables = new LinkedHashMap<>();
     PrintWriter out = spec.commandLine().getOut();
     for (Scenario scenario : all) {
       if (only.isEmpty() || only.contains(scenario.name())) {
-        GrowthTable table = Growth.run(scenario, percent, BenchCommand::show);
+        GrowthTable table = Growth.run(scenario, percent, this::showStage);
         clearProgress();
         tables.put(table.title(), table);
         Files.write(
@@ -381,6 +386,15 @@ final class BenchCommand implements Callable<Integer> {
     if (Terminals.isAttached()) {
       err.printf("\r\u001b[K%s", line);
       err.flush();
+    }
+  }
+
+  /** Without a terminal, it shows only the beginning of each stage. */
+  private void showStage(String line) {
+    show(line);
+    if (!Terminals.isAttached() && line.endsWith(Growth.PREPARING)) {
+      spec.commandLine().getErr().println(line);
+      spec.commandLine().getErr().flush();
     }
   }
 

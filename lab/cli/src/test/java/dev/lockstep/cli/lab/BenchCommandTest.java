@@ -41,6 +41,9 @@ class BenchCommandTest {
     refused("--rate is 0 but must be at least 1", "bench", "--rate", "0");
     refused("--reads is 101 but must be 0 to 100", "bench", "--reads", "101");
     refused("--unordered is the same as --reads 100", "bench", "--reads", "9", "--unordered");
+    refused("--only and --percent need --growth", "bench", "--only", "kv");
+    refused("--only and --percent need --growth", "bench", "--percent", "100");
+    refused("--growth needs a folder, but pom.xml is a file", "bench", "--growth", "pom.xml");
     refused("--sign needs --mode bft", "bench", "--mode", "cft", "--sign");
   }
 

@@ -41,8 +41,8 @@ public final class MigrationProgress {
     if (nowNanos - shownAt >= LINE_NANOS) {
       shownAt = nowNanos;
       lines.accept(
-          "migrating: %d reads and writes so far; about %d are the most that count as progress"
-              .formatted(done, STEPS_PER_ENTRY * entries));
+          "migrating: %d reads and writes so far, in a state of %d entries"
+              .formatted(done, entries));
     }
     return true;
   }

@@ -99,9 +99,7 @@ class CommandWatchTest {
       pass(2);
       assertThat(watch.stuck()).isEmpty();
     }
-    assertThat(lines)
-        .endsWith(
-            "migrating: 10 reads and writes so far; about 20 are the most that count as progress");
+    assertThat(lines).endsWith("migrating: 10 reads and writes so far, in a state of 1 entries");
     pass(2);
     pass(2);
     assertThat(watch.stuck()).isPresent();

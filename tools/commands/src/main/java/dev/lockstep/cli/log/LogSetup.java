@@ -47,6 +47,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     root.setLevel(
         Level.toLevel(System.getProperty(LEVEL, System.getenv().getOrDefault(LEVEL, "WARN"))));
     root.addAppender(appender);
+    // It warns that a service's meters exist before they are published, which a replay requires.
+    logs.getLogger("io.micrometer.core.instrument.composite").setLevel(Level.ERROR);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 }

@@ -59,7 +59,7 @@ final class Calls {
     String remedy =
         switch (result.kind()) {
           case OUT_OF_GAS ->
-              " Give it more, up to what 'lockstep contract limits' shows and raises.";
+              " Unless it loops without end, give it more; 'lockstep contract limits' shows and raises the most.";
           case THROTTLED -> " Wait, or raise --client-gas with 'lockstep contract limits'.";
           // The module has passed the check above.
           case INVALID_MODULE ->

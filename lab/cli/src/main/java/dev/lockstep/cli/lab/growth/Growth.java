@@ -25,6 +25,9 @@ import org.jspecify.annotations.NullMarked;
 /** Takes a {@link Scenario} through its four stages. */
 @NullMarked
 public final class Growth {
+  /** The end of each stage's first line of progress. */
+  public static final String PREPARING = "preparing";
+
   private static final int VIEW_CHANGES = 100;
   private static final int PATIENCE_SECONDS = 60;
 
@@ -55,7 +58,7 @@ public final class Growth {
         for (int next : List.of(size, 10 * size)) {
           stage[0] =
               "%s, %s, %d entries: ".formatted(scenario.name(), isAged ? "aged" : "fresh", next);
-          progress.accept(stage[0] + "preparing");
+          progress.accept(stage[0] + PREPARING);
           scenario.resize(rig, entries, next);
           entries = next;
           if (isAged && next == size) {

@@ -73,7 +73,9 @@ final class Programs implements Closeable {
     String said =
         Files.readString(folder.resolve(name + ".out"))
             + Files.readString(folder.resolve(name + ".err"));
-    return new IOException("'lockstep " + line + "' failed: " + said.strip());
+    return new IOException(
+        "the benchmark's own 'lockstep %s' %s"
+            .formatted(line, said.isBlank() ? "was ended" : "failed: " + said.strip()));
   }
 
   int gateway(String command) throws IOException, InterruptedException {
