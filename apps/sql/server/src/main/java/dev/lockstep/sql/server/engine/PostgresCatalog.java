@@ -128,7 +128,7 @@ final class PostgresCatalog {
       """
           + OURS;
 
-  /** Each row is the reason for a refusal. */
+  /** Each row is the reason for a refusal. The offset makes the planner begin at the relations. */
   private static final String FORBIDDEN =
       RELATIONS
           + """
@@ -147,17 +147,18 @@ final class PostgresCatalog {
           WHERE k.contype = 'x' AND k.condeferrable OR k.contype <> 'f' AND NOT k.convalidated
             OR k.contype = 'f' AND (to_jsonb(k) ->> 'conenforced' = 'false' OR to_jsonb(k) ->> 'conperiod' = 'true')
           UNION ALL
-          SELECT pg_describe_object(d.classid, d.objid, 0) || ' calls ' || p.proname
+          SELECT pg_describe_object(d.classid, d.objid, 0) || ' calls '
+              || (SELECT proname FROM pg_proc WHERE oid = d.refobjid)
               || ', so stored rows might not load from a checkpoint later; constraints, indexes and'
               || ' generated columns can use built-in functions that depend only on the row', o.relation
           FROM (SELECT 'pg_constraint'::regclass::oid, oid, conrelid FROM pg_constraint
               UNION ALL SELECT 'pg_class'::regclass::oid, indexrelid, indrelid FROM pg_index
               UNION ALL SELECT 'pg_class'::regclass::oid, partrelid, partrelid FROM pg_partitioned_table
               UNION ALL SELECT 'pg_attrdef'::regclass::oid, f.oid, adrelid FROM pg_attrdef f
-                  JOIN pg_attribute a ON a.attrelid = f.adrelid AND a.attnum = f.adnum WHERE a.attgenerated <> ''
-              ) o (class, id, relation)
-              JOIN pg_depend d ON d.classid = o.class AND d.objid = o.id JOIN pg_proc p ON p.oid = d.refobjid
-          WHERE d.refclassid = 'pg_proc'::regclass AND p.oid >= 16384 AND d.deptype = 'n'
+                  WHERE (SELECT attgenerated FROM pg_attribute WHERE attrelid = adrelid AND attnum = adnum) <> ''
+              ) o (class, id, relation),
+              LATERAL (SELECT * FROM pg_depend WHERE classid = o.class AND objid = o.id OFFSET 0) d
+          WHERE d.refclassid = 'pg_proc'::regclass AND d.refobjid >= 16384 AND d.deptype = 'n'
           UNION ALL
           SELECT 'function ' || p.proname || ' may set search_path, but no other setting', 0::oid
           FROM pg_proc p, unnest(p.proconfig) setting
