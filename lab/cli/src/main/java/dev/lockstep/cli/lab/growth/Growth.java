@@ -31,6 +31,9 @@ public final class Growth {
   private static final int VIEW_CHANGES = 100;
   private static final int PATIENCE_SECONDS = 60;
 
+  /** A refusal costs a session, and a client may open only 4,096 of those in a minute. */
+  private static final int REFUSED_PAUSE_MILLIS = 20;
+
   private Growth() {}
 
   /** The scenarios of all applications, by name. */
@@ -99,8 +102,9 @@ public final class Growth {
       Thread.ofVirtual().start(next);
       // A view begins some instances later, for which an idle group would take a second.
       while (!next.isDone()) {
-        proxy.invokeOrderedAsync(new byte[0]).exceptionally(refused -> new byte[0]).join();
-        Thread.sleep(2);
+        boolean isRefused =
+            proxy.invokeOrderedAsync(new byte[0]).handle((_, failure) -> failure != null).join();
+        Thread.sleep(isRefused ? REFUSED_PAUSE_MILLIS : 2);
       }
       next.get();
     }
