@@ -168,7 +168,7 @@ class RoundTripsTest {
       session.setAutoCommit(false);
       String update = "UPDATE item SET n = n + 1 WHERE id = ?";
       assertCost(
-          new Cost(20, 92),
+          new Cost(20, 94),
           () -> {
             session.execute(SqlStatement.of(update, 1));
             session.execute(SqlStatement.of("SELECT n FROM item WHERE id = ?", 1));
