@@ -121,9 +121,15 @@ class TenureTest {
 
   /** As if a faulty master had let a transaction lock the table between the draw and the write. */
   @ParameterizedTest
-  @ValueSource(strings = {"DEFAULT VALUES", "SELECT FROM generate_series(1, 1)"})
+  @ValueSource(
+      strings = {
+        "DEFAULT VALUES",
+        "DEFAULT VALUES ON CONFLICT DO NOTHING",
+        "SELECT FROM generate_series(1, 1)"
+      })
   void aValueIsNotWrittenToATableThatWasLockedSinceItWasDrawn(String rows) throws Exception {
-    replica.define("CREATE TABLE t (id serial)");
+    replica.define("CREATE TABLE t (id serial PRIMARY KEY)");
+    replica.alter("INSERT INTO t VALUES (1)");
     AtomicBoolean isFirst = new AtomicBoolean(true);
     LoneCommittee overtaken =
         new LoneCommittee(
@@ -138,7 +144,7 @@ class TenureTest {
 
     overtaken.run("INSERT INTO t " + rows);
 
-    assertThat(replica.read("SELECT id FROM t")).isEqualTo("[[2]]");
+    assertThat(replica.read("SELECT max(id) FROM t")).isEqualTo("[[2]]");
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.lockstep.sql.message.SessionMessage.Turn;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
+import dev.lockstep.sql.server.determinism.Analysis;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.Trait;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
@@ -21,6 +22,7 @@ import dev.lockstep.sql.server.transaction.WorkspaceTask.Waiting;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,8 +40,8 @@ final class StatementSequences {
   private final StatementRun run;
   private Drawn drawn = Drawn.NONE;
 
-  /** The tables that it has written, as far as a run has shown them. */
-  private Set<String> written = Set.of();
+  /** The tables that it writes, as far as its text and its runs have shown them. */
+  private final Set<String> written = new HashSet<>();
 
   StatementSequences(StatementRun run) {
     this.run = run;
@@ -227,7 +229,9 @@ final class StatementSequences {
       RowChanges changes,
       Set<String> tables)
       throws SQLException {
-    written = tables;
+    written.addAll(tables);
+    // A stale key that meets ON CONFLICT DO NOTHING writes no row.
+    step.analyses().stream().map(Analysis::target).filter(Objects::nonNull).forEach(written::add);
     if (before.isEmpty()) {
       return ids(checked).stream().mapToLong(DrawnId::position).min().stream()
               .anyMatch(this::isOvertaken)
