@@ -1,6 +1,7 @@
 package dev.lockstep.crypto;
 
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.crypto.StatementTree;
 import java.util.Arrays;
 import java.util.Optional;
 

@@ -2,6 +2,7 @@ package dev.lockstep.crypto;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.crypto.Signer;
+import dev.lockstep.protocol.crypto.StatementTree;
 import java.security.GeneralSecurityException;
 import java.security.Signature;
 import java.util.ArrayList;

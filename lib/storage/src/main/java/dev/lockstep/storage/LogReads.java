@@ -100,7 +100,7 @@ final class LogReads {
   }
 
   private static long weight(Record.Decided decided) {
-    long size = 256 + 128L * decided.certificate().votes().size();
+    long size = 256 + decided.certificate().weight();
     size += (long) decided.batch().references().size() * Reference.BYTES;
     for (Request body : decided.bodies()) {
       size += body.weight();

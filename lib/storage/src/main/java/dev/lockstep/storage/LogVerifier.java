@@ -3,6 +3,7 @@ package dev.lockstep.storage;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.protocol.crypto.AcceptSignatures;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.message.Batch;
@@ -288,7 +289,9 @@ public final class LogVerifier {
       long bit = quorums.bit(vote.replica());
       if (bit == 0
           || (signers & bit) != 0
-          || !views.verifier().replica(vote.replica(), statement, vote.signature())) {
+          || !AcceptSignatures.fits(quorums.view(), vote.signature())
+          || !new AcceptSignatures(views.verifier())
+              .isValid(vote.replica(), statement, vote.signature())) {
         problem(place + " has a certificate with a bad vote of replica " + vote.replica());
         return;
       }

@@ -61,8 +61,16 @@ public sealed interface Sighting {
   /** Storage confirmed every record up to the ticket to a correct replica. */
   record Persisted(int replica, long ticket) implements Sighting {}
 
-  /** A correct replica delivers a batch to its service. */
-  record Delivered(int replica, Delivery delivery) implements Sighting {}
+  /**
+   * A correct replica delivers a batch to its service.
+   *
+   * @param isFast whether it does so before it has the certificate (RULES 66)
+   */
+  record Delivered(int replica, Delivery delivery, boolean isFast) implements Sighting {
+    public Delivered(int replica, Delivery delivery) {
+      this(replica, delivery, false);
+    }
+  }
 
   /** The service of a correct replica executed a batch; hash of its whole state afterwards. */
   record Executed(int replica, long instance, Digest stateHash) implements Sighting {}

@@ -2,6 +2,7 @@ package dev.lockstep.simulator;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.crypto.AcceptSignatures;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.ClientId;
@@ -10,6 +11,7 @@ import dev.lockstep.protocol.view.View;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -55,7 +57,7 @@ public final class SimCrypto implements Verifier {
 
   public Signer replicaSigner(int replica) {
     long key = replicaKey(replica);
-    return statement -> sign(key, statement);
+    return statement -> padded(sign(key, statement));
   }
 
   public Signer clientSigner(ClientId client) {
@@ -112,7 +114,14 @@ public final class SimCrypto implements Verifier {
 
   @Override
   public boolean replica(int replica, byte[] statement, Bytes signature) {
-    return verify(replicaKey(replica), statement, signature);
+    verifications++;
+    signatures--;
+    return padded(sign(replicaKey(replica), statement)).equals(signature);
+  }
+
+  /** A replica's signature has the real length, because that of a deferred ACCEPT goes on. */
+  private static Bytes padded(Bytes signature) {
+    return new Bytes(Arrays.copyOf(signature.array(), AcceptSignatures.BYTES));
   }
 
   @Override

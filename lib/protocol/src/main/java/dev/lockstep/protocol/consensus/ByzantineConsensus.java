@@ -18,6 +18,8 @@ import dev.lockstep.protocol.view.QuorumSystem;
  *
  * The ACCEPT is signed while the WRITE round is in flight. A replica may lock and accept without
  * the value: correct members of the WRITE quorum hold it.
+ *
+ * <p>On the fast path the lock, the signature and the ACCEPT wait until the host asks for them.
  */
 public final class ByzantineConsensus extends AbstractConsensus {
   private Bytes signature;
@@ -25,6 +27,12 @@ public final class ByzantineConsensus extends AbstractConsensus {
   private Digest signatureDigest;
   private boolean lockDurable;
   private boolean accepted;
+
+  /** The last regency with a quorum of WRITEs, and whether its ACCEPT is deferred. */
+  private long quorumIn = -1;
+
+  private boolean isDeferred;
+  private Digest unanimous;
 
   public ByzantineConsensus(
       long instance, int self, QuorumSystem quorums, VotingRule rule, Host host) {
@@ -35,7 +43,9 @@ public final class ByzantineConsensus extends AbstractConsensus {
   public void vote(long regency, Batch batch) {
     Digest digest = batch.digest();
     noteVote(regency, digest);
-    requestSignature(regency, digest);
+    if (!host.defersAccept()) {
+      requestSignature(regency, digest);
+    }
     host.persistWrote(
         instance,
         regency,
@@ -94,7 +104,12 @@ public final class ByzantineConsensus extends AbstractConsensus {
   }
 
   private void countWrites(Votes.Round round, long regency, Digest digest) {
-    if (quorums.isVoteQuorum(votes.mask(round.writes, digest))) {
+    long writers = votes.mask(round.writes, digest);
+    if (unanimous == null && rule.isUnanimous(writers, round.writes.length)) {
+      unanimous = digest;
+      host.onUnanimous();
+    }
+    if (quorums.isVoteQuorum(writers)) {
       onWriteQuorum(regency, digest);
     }
   }
@@ -105,6 +120,17 @@ public final class ByzantineConsensus extends AbstractConsensus {
         || decision() != null
         || isStopped(regency)
         || !host.mayVote(instance, regency)) {
+      return;
+    }
+    if (quorumIn != regency) {
+      quorumIn = regency;
+      host.onWriteQuorum();
+      isDeferred = host.defersAccept();
+      if (isDeferred) {
+        host.onDeferred(regency, digest);
+      }
+    }
+    if (isDeferred) {
       return;
     }
     lock = new Lock(regency, digest);
@@ -121,6 +147,25 @@ public final class ByzantineConsensus extends AbstractConsensus {
             sendAcceptWhenReady(regency);
           }
         });
+  }
+
+  @Override
+  public void accept(long regency, Digest digest, Bytes signatureOrNull) {
+    if (!isDeferred || regency != quorumIn) {
+      return;
+    }
+    isDeferred = false;
+    if (signatureOrNull != null) {
+      signatureRegency = regency;
+      signatureDigest = digest;
+      signature = signatureOrNull;
+    }
+    onWriteQuorum(regency, digest);
+  }
+
+  @Override
+  public Digest unanimous() {
+    return unanimous;
   }
 
   @Override

@@ -37,6 +37,20 @@ public interface Consensus {
     /** Whether votes may leave this replica for the regency now. */
     boolean mayVote(long instance, long regency);
 
+    /** A quorum has written the same value (once in each regency). */
+    default void onWriteQuorum() {}
+
+    /** Whether the lock and the ACCEPT are to wait for {@link Consensus#accept} (RULES 66). */
+    default boolean defersAccept() {
+      return false;
+    }
+
+    /** The ACCEPT of this value waits from now on. */
+    default void onDeferred(long regency, Digest digest) {}
+
+    /** Every member has written the same value (once). */
+    default void onUnanimous() {}
+
     /** The instance is decided (once). */
     void onDecided(long instance);
 
@@ -58,6 +72,14 @@ public interface Consensus {
   void onSigned(long regency, Digest digest, Bytes signature);
 
   void onVerified(int member, long regency, Digest digest, Bytes signature, boolean valid);
+
+  /** Ends the wait of a deferred ACCEPT. With a null signature, it is signed by itself. */
+  default void accept(long regency, Digest digest, Bytes signatureOrNull) {}
+
+  /** The digest that every member has written in one regency, or null. */
+  default Digest unanimous() {
+    return null;
+  }
 
   /** Looks again whether a quorum is there, after votes were held back. */
   void review(long regency);

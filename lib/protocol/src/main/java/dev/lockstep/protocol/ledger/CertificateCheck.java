@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.ledger;
 
+import dev.lockstep.protocol.crypto.AcceptSignatures;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.rules.VotingRule;
@@ -12,14 +13,14 @@ public final class CertificateCheck {
   private final Domains domains;
   private final InstanceQuorums views;
   private final VotingRule rule;
-  private final Verifier verifier;
+  private final AcceptSignatures signatures;
 
   public CertificateCheck(
       Domains domains, InstanceQuorums views, VotingRule rule, Verifier verifier) {
     this.domains = domains;
     this.views = views;
     this.rule = rule;
-    this.verifier = verifier;
+    signatures = new AcceptSignatures(verifier);
   }
 
   /**
@@ -54,7 +55,8 @@ public final class CertificateCheck {
               certificate.regency(),
               certificate.digest(),
               vote.replica());
-      if (!verifier.replica(vote.replica(), statement, vote.signature())) {
+      if (!AcceptSignatures.fits(quorums.view(), vote.signature())
+          || !signatures.isValid(vote.replica(), statement, vote.signature())) {
         return false;
       }
     }

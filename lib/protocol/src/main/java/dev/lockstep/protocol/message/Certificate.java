@@ -16,4 +16,13 @@ public record Certificate(long instance, long regency, Digest digest, List<Vote>
   public Certificate {
     votes = List.copyOf(votes);
   }
+
+  /** What its votes take to hold or to send, roughly. */
+  public long weight() {
+    long bytes = 0;
+    for (Vote vote : votes) {
+      bytes += 64 + Math.max(64, vote.signature().length());
+    }
+    return bytes;
+  }
 }

@@ -66,5 +66,9 @@ public enum Event {
   /** An OPEN met a limit on sessions. It ended an idle session, or was refused. */
   SESSIONS_FULL,
   /** A waiting request was dropped, because its client has gone. */
-  ABANDONED_REQUEST
+  ABANDONED_REQUEST,
+  /** A batch went to the service on the WRITEs of all members, before its certificate. */
+  FAST_DECISION,
+  /** A deferred ACCEPT has waited in vain for that, so the fast path pauses. */
+  FAST_PATH_MISSED
 }

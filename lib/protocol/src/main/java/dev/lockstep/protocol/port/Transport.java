@@ -19,4 +19,9 @@ public interface Transport {
 
   /** Send to every client that is connected here. */
   default void replyToAll(Message.ToClient message) {}
+
+  /** Whether a message of a replica is known to be from that replica, without a signature. */
+  default boolean authenticatesPeers() {
+    return false;
+  }
 }

@@ -11,6 +11,7 @@ import dev.lockstep.protocol.replica.checkpoint.ReplicatedState;
 import dev.lockstep.protocol.replica.facts.Clocks;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.Early;
+import dev.lockstep.protocol.replica.facts.FastPath;
 import dev.lockstep.protocol.replica.facts.Grants;
 import dev.lockstep.protocol.replica.facts.Incarnations;
 import dev.lockstep.protocol.replica.facts.PeerCosts;
@@ -78,6 +79,7 @@ abstract class AllFacts {
   final RequestPool pool;
   final LeaderTrial trial;
   final Values values;
+  final FastPath fast;
   final Window window;
   final Early early;
   final CodecLimits codecLimits;
@@ -132,6 +134,7 @@ abstract class AllFacts {
             config.requestBudgets());
     trial = new LeaderTrial(pool, rules.progress());
     values = new Values(pool, work);
+    fast = new FastPath(views, log, voice, timeouts.distances(), ports.authenticatesPeers());
     InstanceHost host =
         new InstanceHost(
             self,
@@ -144,6 +147,7 @@ abstract class AllFacts {
             voice,
             pool,
             timeouts,
+            fast,
             rules.voting(),
             ports);
     window = new Window(genesis.window(), rules.voting(), log, regency, views, host);

@@ -35,6 +35,7 @@ import dev.lockstep.protocol.replica.membership.Retirement;
 import dev.lockstep.protocol.replica.membership.ViewCertifier;
 import dev.lockstep.protocol.replica.ordering.DeadlineWatch;
 import dev.lockstep.protocol.replica.ordering.Decisions;
+import dev.lockstep.protocol.replica.ordering.DeferredAccepts;
 import dev.lockstep.protocol.replica.ordering.DurableLead;
 import dev.lockstep.protocol.replica.ordering.InstanceWatch;
 import dev.lockstep.protocol.replica.ordering.Proposer;
@@ -113,6 +114,7 @@ final class Assembly extends AllFacts {
   final LateBodies lateBodies;
   final ValueFetcher valueFetcher;
   final Voter voter;
+  final DeferredAccepts deferred;
   final Proposer proposer;
   final LeaseGrantor leaseGrantor;
   final LeaseHolder leaseHolder;
@@ -253,6 +255,9 @@ final class Assembly extends AllFacts {
     lateBodies = new LateBodies(clock, window, timeouts, pool, carrier);
     valueFetcher = valueFetcher();
     voter = voter();
+    deferred =
+        new DeferredAccepts(
+            self, genesis, clock, out, window, timeouts, fast, signer, rules.voting());
     proposer = proposer();
     leaseGrantor = new LeaseGrantor(out, regency, voice, grants, rules.lease());
     leaseHolder =
@@ -616,6 +621,8 @@ final class Assembly extends AllFacts {
         lost,
         valueFetcher,
         transfer,
+        fast,
+        checkpoints::isDueAtLastApplied,
         life,
         runAhead);
   }

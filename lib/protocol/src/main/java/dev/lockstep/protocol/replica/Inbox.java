@@ -59,6 +59,7 @@ final class Inbox implements MessageHandler {
     parts.oldCopies.onAccept(from, accept);
     if (isOpen(Kind.ACCEPT, from, accept, () -> onAccept(from, accept))) {
       parts.voter.onAccept(from, accept);
+      parts.deferred.onAccept(from, accept);
     }
   }
 

@@ -47,12 +47,12 @@ public final class Inspection {
    * delivered, and rests neither on an unverified transfer nor on the keys of a past view.
    */
   public boolean mayAttest(long instance) {
-    return !parts.voice.isHalted() && instance <= parts.log.last() && parts.voice.mayPush();
+    return !parts.voice.isHalted() && instance <= parts.log.lastApplied() && parts.voice.mayPush();
   }
 
   /** The oldest delivered instance that the service has not finished, or 0. */
   public long executing() {
-    return parts.executing.size() == 0 ? 0 : parts.log.last() - parts.executing.size() + 1;
+    return parts.executing.size() == 0 ? 0 : parts.log.lastApplied() - parts.executing.size() + 1;
   }
 
   /** For one of {@link Replica#peers}. */

@@ -35,6 +35,7 @@ final class Occasions {
     life.add((DeliveryListener) parts.syncLeader);
     life.add(parts.certifier);
     life.add((RegencyListener) parts.voter);
+    life.add(parts.deferred);
     life.add((RegencyListener) parts.proposer);
     life.add(parts.decisions);
     life.add(parts.leaderWatch);

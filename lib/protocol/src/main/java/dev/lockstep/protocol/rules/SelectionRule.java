@@ -9,7 +9,9 @@ import dev.lockstep.protocol.view.InstanceQuorums;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -191,16 +193,54 @@ public interface SelectionRule {
         best = lock;
       }
     }
-    if (best != null) {
-      return new Choice(Kind.BOUND, best.digest());
-    }
     long unlocked = 0;
     for (Row row : rows) {
       if (time(row.lock) == time(Lock.NONE)) {
         unlocked |= row.member;
       }
     }
-    return quorums.isVoteQuorum(unlocked) ? new Choice(Kind.FREE, null) : null;
+    if (best == null && !quorums.isVoteQuorum(unlocked)) {
+      return null;
+    }
+    Written written = quorums.view().hasFastPath() ? lastWrittenOrNull(rows, quorums) : null;
+    if (written != null && outranks(written.regency(), best == null ? -1 : best.regency())) {
+      return new Choice(Kind.BOUND, written.digest());
+    }
+    return best == null ? new Choice(Kind.FREE, null) : new Choice(Kind.BOUND, best.digest());
+  }
+
+  /**
+   * Whether a value that a correct replica wrote takes the place of the bound one (RULES 66). A
+   * faulty leader can have two values written in one regency, so a tie goes to the lock.
+   *
+   * @param lockRegency of the bound value; -1 if a quorum has no lock
+   */
+  default boolean outranks(long writtenRegency, long lockRegency) {
+    return writtenRegency > lockRegency;
+  }
+
+  /**
+   * The value that f+1 rows list with the highest regency, and that regency. Of several, it is the
+   * one with the lowest digest.
+   */
+  private static Written lastWrittenOrNull(List<Row> rows, QuorumSystem quorums) {
+    record Listed(long regency, Digest digest, long member) {}
+    List<Listed> listed = new ArrayList<>();
+    for (Row row : rows) {
+      if (!row.lock.isNone()) {
+        listed.add(new Listed(row.lock.regency(), row.lock.digest(), row.member));
+      }
+      row.writeSet.forEach(
+          each -> listed.add(new Listed(each.regency(), each.digest(), row.member)));
+    }
+    listed.sort(Comparator.comparingLong(Listed::regency).reversed().thenComparing(Listed::digest));
+    Map<Digest, Long> members = new TreeMap<>();
+    for (Listed each : listed) {
+      if (quorums.hasOneCorrect(members.merge(each.digest, each.member, (a, b) -> a | b))) {
+        return new Written(each.regency, each.digest);
+      }
+    }
+    return null;
   }
 
   /** Crash mode: nobody lies, so the highest accepted value of any majority is it (RULES 4). */

@@ -43,6 +43,19 @@ public interface VotingRule {
     return Math.max(lastDelivered, highestLocked);
   }
 
+  /** Whether WRITEs of these members decide a value on the fast path (RULES 66). */
+  default boolean isUnanimous(long writers, int members) {
+    return Long.bitCount(writers) == members;
+  }
+
+  /**
+   * The regency of a replica's last vote that may have helped to decide an instance, or -1. On the
+   * fast path, a WRITE is such a vote (RULES 29).
+   */
+  default long decidingVote(View view, long wroteIn, long lockedIn) {
+    return view.hasFastPath() ? Math.max(wroteIn, lockedIn) : lockedIn;
+  }
+
   /** Whether a lock holds reads back. A new regency does not free it: only its SYNC can. */
   default boolean holdsReads(long lockRegency, long installed) {
     return true;

@@ -52,7 +52,10 @@ public enum GroupRule {
   RECORDED_APPROVALS(5),
 
   /** An idle session ends when a new one needs its room. */
-  IDLE_SESSIONS_GIVE_WAY(5);
+  IDLE_SESSIONS_GIVE_WAY(5),
+
+  /** The WRITEs of all members decide an instance, and its ACCEPTs can follow later. */
+  FAST_PATH(5);
 
   private final int since;
 

@@ -506,6 +506,13 @@ public record View(
     return out.hash();
   }
 
+  /** Whether the WRITEs of all members decide an instance of this view (RULES 66). */
+  public boolean hasFastPath() {
+    return byzantine()
+        && limits.policy().replies() != Policy.Replies.TENTATIVE
+        && GroupRule.FAST_PATH.holdsIn(this);
+  }
+
   /** Whether the group has the newest rules of this release, so that no switch remains. */
   public boolean hasNewestRules() {
     return RulesVersion.isNewest(rulesVersion());

@@ -5,17 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.crypto.AcceptSignatures;
+import dev.lockstep.protocol.crypto.Signer;
+import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.Certificate;
+import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.RandomValues;
 import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.replica.TestCrypto;
 import dev.lockstep.protocol.rules.VotingRule;
 import dev.lockstep.protocol.view.Domains;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.Views;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
@@ -175,5 +181,52 @@ class CertificateCheckTest {
   @Property(tries = 1000)
   void garbageIsNoCertificate(@ForAll long seed) {
     assertThat(isValid(new RandomValues(seed).certificate())).isFalse();
+  }
+
+  /** Replicas of earlier releases could not check it, and would never get past the instance. */
+  @Test
+  void takesASignatureWithAPathOnlyInAViewWithTheFastPath() {
+    Signer padded =
+        statement ->
+            new Bytes(
+                Arrays.copyOf(crypto.signer(2).sign(statement).array(), AcceptSignatures.BYTES));
+    Verifier verifier =
+        new Verifier() {
+          @Override
+          public boolean replica(int replica, byte[] statement, Bytes signature) {
+            return (replica == 2 ? padded : crypto.signer(replica))
+                .sign(statement)
+                .equals(signature);
+          }
+
+          @Override
+          public boolean client(ClientId client, byte[] statement, Bytes signature) {
+            return false;
+          }
+
+          @Override
+          public boolean key(Bytes publicKey, byte[] statement, Bytes signature) {
+            return false;
+          }
+        };
+    List<Bytes> paths =
+        AcceptSignatures.signTogether(
+            padded,
+            List.of(
+                Statements.accept(CLUSTER, 0, 4, 2, V, 2),
+                Statements.accept(CLUSTER, 0, 5, 2, V, 2)));
+    Certificate right = with(new Certificate.Vote(2, paths.get(1)));
+    Function<View, CertificateCheck> checks =
+        each ->
+            new CertificateCheck(
+                Domains.only(CLUSTER), Views.quorums(each), VotingRule.STANDARD, verifier);
+    CertificateCheck newest = checks.apply(view.withRulesVersion(RulesVersion.NEWEST));
+
+    assertThat(newest.isValid(right)).isTrue();
+    assertThat(newest.isValid(with(new Certificate.Vote(2, paths.get(0))))).isFalse();
+    byte[] spoiled = paths.get(1).array().clone();
+    spoiled[0] ^= 1;
+    assertThat(newest.isValid(with(new Certificate.Vote(2, new Bytes(spoiled))))).isFalse();
+    assertThat(checks.apply(view).isValid(right)).isFalse();
   }
 }

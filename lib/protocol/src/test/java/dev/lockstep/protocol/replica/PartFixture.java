@@ -20,6 +20,7 @@ import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.facts.Clocks;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
+import dev.lockstep.protocol.replica.facts.FastPath;
 import dev.lockstep.protocol.replica.facts.Grants;
 import dev.lockstep.protocol.replica.facts.Incarnations;
 import dev.lockstep.protocol.replica.facts.PeerCosts;
@@ -115,6 +116,7 @@ public final class PartFixture implements Actions {
   public final Values values;
   public final CertificateCheck certificates;
   public final ClaimCheck claims;
+  public final FastPath fast;
   public final Window window;
 
   /** One of four replicas. */
@@ -169,6 +171,7 @@ public final class PartFixture implements Actions {
     values = all.values;
     certificates = all.certificates;
     claims = all.claims;
+    fast = all.fast;
     window =
         votes
             ? all.window

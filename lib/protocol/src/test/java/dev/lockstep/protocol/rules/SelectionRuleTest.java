@@ -16,6 +16,7 @@ import dev.lockstep.protocol.rules.SelectionRule.Choice;
 import dev.lockstep.protocol.rules.SelectionRule.Kind;
 import dev.lockstep.protocol.rules.SelectionRule.Outcome;
 import dev.lockstep.protocol.view.QuorumSystem;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.Views;
 import java.util.List;
@@ -352,5 +353,39 @@ class SelectionRuleTest {
     assertThat(outcome.choices().get(2L)).isEqualTo(bound(W));
     assertThat(outcome.choices().get(3L)).isEqualTo(NOOP);
     assertThat(outcome.choices().get(4L)).isEqualTo(new Choice(Kind.DECIDED, V));
+  }
+
+  // ---- the fast path (RULES 66) ---------------------------------------------------------------
+
+  private static Choice fast(Testimony... entries) {
+    View view = Views.byzantine(4, 1, 1).withRulesVersion(RulesVersion.NEWEST);
+    return RULE.evaluate(List.of(entries), Views.quorums(view)).choices().get(1L);
+  }
+
+  @Test
+  void twoWritersBindOnTheFastPathOnly() {
+    Testimony[] entries = {
+      entry(A, 1, 1, 0),
+      entry(B, 1, 1, 0, voted(1, Lock.NONE, wrote(0, V))),
+      entry(C, 1, 1, 0, voted(1, Lock.NONE, wrote(0, V)))
+    };
+
+    assertThat(fast(entries)).isEqualTo(bound(V));
+    assertThat(four(1, entries).choices().get(1L)).isEqualTo(FREE);
+    assertThat(fast(entries[0], entries[1], entry(D, 1, 1, 0))).isEqualTo(FREE);
+  }
+
+  @Test
+  void writesOutrankOnlyTheLockOfAnEarlierRegency() {
+    for (Digest locked : List.of(V, W)) {
+      Digest other = locked.equals(V) ? W : V;
+      Testimony lock = entry(B, 2, 1, 0, voted(1, lock(0, locked), wrote(0, locked)));
+      Testimony later = entry(C, 2, 1, 0, voted(1, Lock.NONE, wrote(0, locked), wrote(1, other)));
+      Testimony tied = entry(C, 2, 1, 0, voted(1, Lock.NONE, wrote(0, locked), wrote(0, other)));
+      Testimony writer = entry(D, 2, 1, 0, voted(1, Lock.NONE, wrote(1, other)));
+
+      assertThat(fast(lock, later, writer)).isEqualTo(bound(other));
+      assertThat(fast(lock, tied, writer)).isEqualTo(bound(locked));
+    }
   }
 }

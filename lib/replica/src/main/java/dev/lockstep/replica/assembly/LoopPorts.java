@@ -4,6 +4,7 @@ import dev.lockstep.api.RestrictedPush;
 import dev.lockstep.config.Grants;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.DecodeException;
+import dev.lockstep.protocol.crypto.AcceptSignatures;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.ClientId;
@@ -54,7 +55,7 @@ public final class LoopPorts implements Actions {
   private final ServiceExecutor executor;
   private final boolean canRunAhead;
   private final Signer signer;
-  private final Verifier verifier;
+  private final AcceptSignatures accepts;
   private final SignatureWorker signatures;
   private final VoteLog log;
   private final CheckpointHost checkpoints;
@@ -98,7 +99,7 @@ public final class LoopPorts implements Actions {
     this.executor = executor;
     this.canRunAhead = canRunAhead;
     this.signer = signer;
-    this.verifier = verifier;
+    accepts = new AcceptSignatures(verifier);
     this.signatures = signatures;
     this.log = log;
     this.checkpoints = checkpoints;
@@ -169,6 +170,11 @@ public final class LoopPorts implements Actions {
       links.reply(
           client, new Message.Push(push.instance(), push.position(), push.index(), part), null);
     }
+  }
+
+  @Override
+  public boolean authenticatesPeers() {
+    return links.authenticatesPeers();
   }
 
   @Override
@@ -256,7 +262,7 @@ public final class LoopPorts implements Actions {
 
   @Override
   public void verifyAccept(int sender, Message.Accept accept, byte[] statement) {
-    boolean valid = verifier.replica(sender, statement, accept.signature());
+    boolean valid = accepts.isValid(sender, statement, accept.signature());
     answers.add(core -> core.onAcceptVerified(sender, accept, valid));
   }
 

@@ -31,6 +31,9 @@ public interface Links {
     return null;
   }
 
+  /** Whether the connections between replicas use TLS. */
+  boolean authenticatesPeers();
+
   /** The end of a turn: what was sent in it leaves. */
   void flush();
 

@@ -97,6 +97,11 @@ public final class NetworkLinks implements Links {
     }
   }
 
+  @Override
+  public boolean authenticatesPeers() {
+    return given.cluster.tls();
+  }
+
   private void withServer(Consumer<ContactServer> event) {
     protocol.feed(core -> event.accept(server));
   }

@@ -4,6 +4,7 @@ import dev.lockstep.api.StateSize;
 import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.Condition;
@@ -65,6 +66,7 @@ public final class StorageCare implements PeerRepairs.Connection {
   private static final long END_SECONDS = 10;
   private static final long STOP_SECONDS = 5;
   private static final long STOP_LOOK_MILLIS = 10;
+  private static final int CERTIFICATE_LOOKS = 50;
 
   private final ReplicaSetup given;
   private final int self;
@@ -294,10 +296,21 @@ public final class StorageCare implements PeerRepairs.Connection {
   }
 
   private void checkpointBeforeStop(WorkCheckpoints forWork) throws IOException {
+    awaitCertificates();
     forWork.onStopping();
     long from = environment.nanoTime();
     while (forWork.follow()
         && environment.nanoTime() - from < TimeUnit.SECONDS.toNanos(STOP_SECONDS)) {
+      environment.sleep(STOP_LOOK_MILLIS);
+    }
+  }
+
+  /** What the fast path has applied is only a vote in the log until its certificate comes. */
+  private void awaitCertificates() throws IOException {
+    long applied = core.ask(Replica::lastApplied);
+    for (int look = 0;
+        look < CERTIFICATE_LOOKS && core.ask(Replica::lastDelivered) < applied;
+        look++) {
       environment.sleep(STOP_LOOK_MILLIS);
     }
   }

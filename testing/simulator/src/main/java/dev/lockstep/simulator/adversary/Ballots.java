@@ -2,6 +2,7 @@ package dev.lockstep.simulator.adversary;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.crypto.AcceptSignatures;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Statements;
@@ -32,7 +33,7 @@ public final class Ballots {
             accept.regency(),
             accept.digest(),
             from);
-    if (!context.verifier().replica(from, statement, accept.signature())) {
+    if (!new AcceptSignatures(context.verifier()).isValid(from, statement, accept.signature())) {
       return;
     }
     Choice choice = new Choice(accept.instance(), accept.regency(), accept.digest());

@@ -1,6 +1,7 @@
 package dev.lockstep.simulator.check;
 
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.crypto.AcceptSignatures;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.message.Message;
@@ -249,7 +250,9 @@ public final class CertificateChecker implements Observer {
               certificate.regency(),
               certificate.digest(),
               vote.replica());
-      if (!context.verifier().replica(vote.replica(), statement, vote.signature())) {
+      if (!AcceptSignatures.fits(group.view(), vote.signature())
+          || !new AcceptSignatures(context.verifier())
+              .isValid(vote.replica(), statement, vote.signature())) {
         return "has a bad signature of " + vote.replica();
       }
     }

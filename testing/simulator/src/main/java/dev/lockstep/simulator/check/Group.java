@@ -81,6 +81,13 @@ final class Group {
     return isEnough(weight(correct & ~byzantineMask) + byzantineWeight);
   }
 
+  /**
+   * Whether WRITEs of these correct replicas, and of all Byzantine ones, decide on the fast path.
+   */
+  boolean decidesFast(long correct) {
+    return view.hasFastPath() && (correct | byzantineMask) == members;
+  }
+
   private boolean isEnough(long weight) {
     return 2 * weight > total + (isByzantineMode() ? heaviest : 0);
   }

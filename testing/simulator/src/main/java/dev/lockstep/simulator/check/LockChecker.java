@@ -20,7 +20,8 @@ import java.util.Map;
  *
  * <p>I5: as soon as the correct replicas that sent ACCEPT(t, e, d) and the Byzantine ones together
  * are a vote quorum, a certificate may exist, whether or not anybody assembles it. From then on,
- * and before, no correct replica may vote for another digest at t in a regency above e.
+ * and before, no correct replica may vote for another digest at t in a regency above e. On the fast
+ * path, the same holds as soon as all correct members have sent WRITE(t, e, d).
  *
  * <p>I7: a replica's locks at an instance never go back to a lower regency, and two locks of the
  * same regency and instance have the same digest, at all correct replicas. In crash mode a vote is
@@ -31,6 +32,7 @@ public final class LockChecker implements Observer {
   private static final class Value {
     final long regency;
     final Digest digest;
+    long writers;
     long accepters;
     boolean decidable;
 
@@ -104,13 +106,18 @@ public final class LockChecker implements Observer {
     }
     Group group = groups.at(instance);
     long bit = group.bit(replica);
-    if (accept && (value.accepters & bit) == 0) {
+    if (accept) {
       value.accepters |= bit;
-      if (!value.decidable && group.isVoteQuorumWithByzantine(value.accepters)) {
-        value.decidable = true;
-        for (Value other : known) {
-          compare(instance, value, other);
-        }
+    } else {
+      value.writers |= bit;
+    }
+    if (!value.decidable
+        && (accept
+            ? group.isVoteQuorumWithByzantine(value.accepters)
+            : group.decidesFast(value.writers))) {
+      value.decidable = true;
+      for (Value other : known) {
+        compare(instance, value, other);
       }
     }
   }

@@ -5,6 +5,7 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.port.Delivery.Command;
 import dev.lockstep.protocol.port.StartState;
+import dev.lockstep.protocol.record.Record;
 import dev.lockstep.simulator.Observer;
 import dev.lockstep.simulator.Sighting;
 import dev.lockstep.simulator.Sighting.Delivered;
@@ -29,6 +30,9 @@ public final class LogChecker implements Observer {
 
   private final long[] delivered;
 
+  /** How far it has the certificates. A state that it takes up is no lower (RULES 66). */
+  private final long[] certified = new long[Groups.REPLICAS];
+
   /** Damage has taken its state while it ran, so its next one may be earlier (RULES 50). */
   private final boolean[] hasLostState = new boolean[Groups.REPLICAS];
 
@@ -49,17 +53,25 @@ public final class LogChecker implements Observer {
       proved(seen.replica(), seen.instance());
     } else if (sighting instanceof Delivered seen) {
       delivered(seen.replica(), seen.delivery());
+      if (!seen.isFast()) {
+        certified[seen.replica()] = seen.delivery().instance();
+      }
+    } else if (sighting instanceof Sighting.Persisting seen
+        && seen.record() instanceof Record.Decided decided
+        && decided.batch().instance() <= delivered[seen.replica()]) {
+      certified[seen.replica()] = Math.max(certified[seen.replica()], decided.batch().instance());
     }
   }
 
   private void started(int replica, StartState state) {
     hasLostState[replica] = false;
     delivered[replica] = state.checkpoint() == null ? 0 : state.checkpoint().instance();
+    certified[replica] = delivered[replica];
   }
 
   private void proved(int replica, long instance) {
     int at = replica;
-    if (instance < delivered[at] && !hasLostState[at]) {
+    if (instance < certified[at] && !hasLostState[at]) {
       throw new Violation(
           "I2",
           "replica "
@@ -70,6 +82,7 @@ public final class LogChecker implements Observer {
               + delivered[at]);
     }
     delivered[at] = instance;
+    certified[at] = instance;
     hasLostState[at] = false;
   }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * I19: a correct replica answers a read from a state of the common log, which holds everything that
  * the replica had delivered or locked when the read arrived. Only a later regency can free a lock,
- * and never one whose value a quorum may have accepted.
+ * and never one whose value a quorum may have accepted. On the fast path a WRITE counts as a lock.
  *
  * <p>A client would see a stale or uncommitted answer only if a quorum gave it, which is rare.
  */
@@ -44,6 +44,7 @@ final class ReadChecker implements Observer {
 
   private final Groups groups;
   private final Map<Ballot, Long> accepters = new HashMap<>();
+  private final Map<Ballot, Long> writers = new HashMap<>();
   private final Map<Integer, Known> replicas = new HashMap<>();
   private final Map<Long, Digest> states = new HashMap<>();
 
@@ -77,6 +78,9 @@ final class ReadChecker implements Observer {
     } else if (sighting instanceof Sighting.Sent seen
         && seen.message() instanceof Message.Accept accept) {
       accepted(seen.from(), new Ballot(accept.instance(), accept.regency(), accept.digest()));
+    } else if (sighting instanceof Sighting.Sent seen
+        && seen.message() instanceof Message.Write write) {
+      wrote(seen.from(), new Ballot(write.instance(), write.regency(), write.digest()));
     } else if (sighting instanceof Sighting.ReadArrived seen) {
       arrived(of(seen.replica()), seen.request());
     } else if (sighting instanceof Sighting.ReadServed seen) {
@@ -101,7 +105,8 @@ final class ReadChecker implements Observer {
   private void persisting(Known known, Record record) {
     if (record instanceof Record.Locked lock) {
       known.locks.put(lock.instance(), lock.regency());
-    } else if (record instanceof Record.Wrote wrote && !groups.isByzantineMode()) {
+    } else if (record instanceof Record.Wrote wrote
+        && (!groups.isByzantineMode() || groups.viewAt(wrote.instance()).hasFastPath())) {
       known.locks.put(wrote.instance(), wrote.regency());
     } else if (record instanceof Record.Promised promise) {
       known.promised = Math.max(known.promised, promise.regency());
@@ -114,6 +119,13 @@ final class ReadChecker implements Observer {
     Group group = groups.at(ballot.instance());
     long all = accepters.merge(ballot, group.bit(replica), (one, other) -> one | other);
     if (group.isVoteQuorumWithByzantine(all)) {
+      mayBeDecided(ballot.instance(), ballot.regency());
+    }
+  }
+
+  private void wrote(int replica, Ballot ballot) {
+    Group group = groups.at(ballot.instance());
+    if (group.decidesFast(writers.merge(ballot, group.bit(replica), (one, other) -> one | other))) {
       mayBeDecided(ballot.instance(), ballot.regency());
     }
   }

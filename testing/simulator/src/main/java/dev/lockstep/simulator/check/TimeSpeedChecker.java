@@ -8,6 +8,7 @@ import dev.lockstep.simulator.Sighting;
 import dev.lockstep.simulator.Violation;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -21,6 +22,10 @@ final class TimeSpeedChecker implements Observer {
   private static final long LEAP = 60_000_000;
 
   private final Map<Long, Long> proposals = new HashMap<>();
+
+  /** By instance and replica, the time of the last value that it wrote. */
+  private final TreeMap<Long, Map<Integer, Long>> written = new TreeMap<>();
+
   private long instance;
   private long time;
 
@@ -33,8 +38,19 @@ final class TimeSpeedChecker implements Observer {
         && seen.record() instanceof Record.Decided decided
         && decided.batch().instance() > instance) {
       proposals.put(decided.batch().instance(), decided.batch().header().timestampMicros());
+    } else if (sighting instanceof Sighting.Persisting seen
+        && seen.record() instanceof Record.Wrote wrote) {
+      written
+          .computeIfAbsent(wrote.instance(), _ -> new HashMap<>())
+          .put(seen.replica(), wrote.batch().header().timestampMicros());
     } else if (sighting instanceof Sighting.Delivered seen
         && seen.delivery().instance() > instance) {
+      long at = seen.delivery().instance();
+      Long own = written.getOrDefault(at, Map.of()).get(seen.replica());
+      if (seen.isFast() && own != null) {
+        proposals.put(at, own);
+      }
+      written.headMap(at, true).clear();
       delivered(seen.delivery());
     }
   }

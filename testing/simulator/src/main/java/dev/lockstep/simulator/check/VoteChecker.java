@@ -57,6 +57,7 @@ public final class VoteChecker implements Observer {
       of(seen.replica()).crashed();
     } else if (sighting instanceof Proved seen) {
       of(seen.replica()).delivered = seen.instance();
+      of(seen.replica()).applied = 0;
 
     } else if (sighting instanceof Sent seen) {
       sent(seen.from(), seen.message());
@@ -66,9 +67,27 @@ public final class VoteChecker implements Observer {
       of(seen.replica()).persisting(seen.ticket(), seen.record());
     } else if (sighting instanceof Persisted seen) {
       of(seen.replica()).persisted(seen.ticket());
+    } else if (sighting instanceof Delivered seen && seen.isFast()) {
+      applied(seen.replica(), seen.delivery().instance());
     } else if (sighting instanceof Delivered seen) {
       of(seen.replica()).delivered = seen.delivery().instance();
     }
+  }
+
+  /** I28. */
+  private void applied(int replica, long instance) {
+    Group group = groups.at(instance);
+    for (VoteHistory.Ballot b = of(replica).ballots.get(instance); b != null; b = b.next) {
+      if (b.wrote != null
+          && group.view().hasFastPath()
+          && Long.bitCount(b.writers(b.wrote) | group.bit(replica)) == group.view().size()) {
+        of(replica).applied = instance;
+        return;
+      }
+    }
+    throw new Violation(
+        "I28",
+        "replica " + replica + " applies " + instance + " without the WRITEs of all members");
   }
 
   private void received(int from, int to, Message.ReplicaMessage message) {

@@ -69,6 +69,9 @@ final class VoteHistory {
   private final ArrayDeque<Pending> pending = new ArrayDeque<>();
   long delivered;
 
+  /** The last instance that its service got without a certificate. */
+  long applied;
+
   /** Highest promise handed to storage, and highest confirmed. */
   long promised;
 
@@ -113,6 +116,7 @@ final class VoteHistory {
     pending.clear();
     delivered = start.checkpoint() == null ? 0 : start.checkpoint().instance();
     mustReach = 0;
+    applied = 0;
     if (start.kind() != StartState.Kind.INTACT) {
       forget();
       lost = start.kind() == StartState.Kind.LOST;
@@ -158,6 +162,10 @@ final class VoteHistory {
     pending.add(new Pending(ticket, record));
     if (record instanceof Record.Promised promise) {
       promised = Math.max(promised, promise.regency());
+    } else if (record instanceof Record.Decided decided
+        && decided.batch().instance() == delivered + 1
+        && delivered < applied) {
+      delivered++;
     } else if (record instanceof Record.Wrote wrote) {
       checkRecord(wrote.instance(), wrote.regency(), record);
     } else if (record instanceof Record.Locked locked) {

@@ -14,6 +14,7 @@ public final class Figures {
   private static final List<Event> TOLD =
       List.of(
           Event.CHECKPOINTED,
+          Event.FAST_DECISION,
           Event.TENTATIVE_BATCH,
           Event.ROLLED_BACK,
           Event.TRANSFER_BEGUN,

@@ -163,18 +163,35 @@ final class LostQuorum implements CarriedValues.Witnesses {
     return drill.backUpOrNull(forged);
   }
 
-  /** A survivor has locked it in the regency that decided it, so no other value can rank higher. */
+  /**
+   * A survivor has locked it in the regency that decided it, or has written it without a rival, as
+   * on the fast path. So no other value can rank higher.
+   */
   private boolean isOwed(Record.Decided decided, Backup restored) {
     Batch batch = decided.batch();
     return batch.instance() > restored.last()
         && batch.instance() <= restored.last() + world.config().view().window()
         && batch.header().view() <= restored.views().newest().id()
         && !batch.references().isEmpty()
-        && held.stream()
-            .anyMatch(each ->
-                each instanceof Record.Locked lock
-                    && lock.digest().equals(batch.digest())
-                    && lock.regency() >= decided.certificate().regency());
+        && held.stream().anyMatch(each -> isHighestVote(each, decided));
+  }
+
+  private boolean isHighestVote(Record vote, Record.Decided decided) {
+    Batch batch = decided.batch();
+    long regency = decided.certificate().regency();
+    return switch (vote) {
+      case Record.Locked lock -> lock.digest().equals(batch.digest()) && lock.regency() >= regency;
+      case Record.Wrote wrote ->
+          wrote.batch().equals(batch)
+              && wrote.regency() >= regency
+              && all.stream()
+                  .noneMatch(each ->
+                      each instanceof Record.Wrote rival
+                          && rival.instance() == batch.instance()
+                          && rival.regency() >= regency
+                          && !rival.batch().equals(batch));
+      default -> false;
+    };
   }
 
   private void requireKept(Batch decided, CarriedValues carried, boolean hasLiar) {

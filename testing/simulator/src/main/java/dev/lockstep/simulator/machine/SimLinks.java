@@ -203,4 +203,9 @@ final class SimLinks implements Links {
   public int clients() {
     return world.clientPlaces();
   }
+
+  @Override
+  public boolean authenticatesPeers() {
+    return true;
+  }
 }

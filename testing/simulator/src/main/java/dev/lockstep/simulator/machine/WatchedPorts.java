@@ -103,7 +103,8 @@ record WatchedPorts(World world, Machine machine, ReplicaProcess process, Action
     long instance = delivery.instance();
     machine.delivered(instance);
     if (process.reportsState()) {
-      process.saw(new Sighting.Delivered(machine.id(), delivery));
+      boolean isFast = process.replica().lastDelivered() < instance;
+      process.saw(new Sighting.Delivered(machine.id(), delivery, isFast));
       if (instance % SESSIONS_COMPARED_EVERY == 0) {
         process.saw(
             new Sighting.Sessions(
@@ -262,5 +263,10 @@ record WatchedPorts(World world, Machine machine, ReplicaProcess process, Action
   @Override
   public boolean canExecute(View state, View next) {
     return ports.canExecute(state, next);
+  }
+
+  @Override
+  public boolean authenticatesPeers() {
+    return ports.authenticatesPeers();
   }
 }

@@ -32,6 +32,7 @@ public final class Mutants {
             ViewMutants.all(),
             ViewBoundaryMutants.all(),
             TentativeMutants.all(),
+            FastPathMutants.all(),
             TuningMutants.all(),
             ProgressMutants.all(),
             TimeMutants.all(),

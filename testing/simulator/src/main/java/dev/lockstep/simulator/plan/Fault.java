@@ -122,7 +122,9 @@ public enum Fault {
    * Thousands of clients lose their connections and return at once, some send more than slow
    * replicas can hold, and others end without closing their sessions. It takes a whole run.
    */
-  CROWD("crowd");
+  CROWD("crowd"),
+  /** For some regencies, the WRITEs of an instance reach one replica at most. */
+  LOST_WRITES("lost-writes");
 
   private final String label;
 

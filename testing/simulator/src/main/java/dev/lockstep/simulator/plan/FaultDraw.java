@@ -23,6 +23,7 @@ final class FaultDraw {
   private static final Set<Fault> ONCE =
       EnumSet.of(
           Fault.LOST_LOCK,
+          Fault.LOST_WRITES,
           Fault.ROLLING_RESTART,
           Fault.STRANDED,
           Fault.STALE_LEADER,
@@ -241,7 +242,7 @@ final class FaultDraw {
         at = dice.nextLong(healAt / 3);
         until = healAt - dice.nextLong(healAt / 8);
       }
-      case CHANGE_SPLIT, CHANGE_POWER, CHANGE_ABSENCE, LOST_LOCK, STALE_LEADER -> {
+      case CHANGE_SPLIT, CHANGE_POWER, CHANGE_ABSENCE, LOST_LOCK, LOST_WRITES, STALE_LEADER -> {
         // It lies in wait, and draws the rest when it strikes.
         targets = correct;
         at = fault == Fault.LOST_LOCK ? 0 : dice.nextLong(healAt / 4);

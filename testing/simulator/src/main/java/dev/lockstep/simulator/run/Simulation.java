@@ -54,6 +54,7 @@ public final class Simulation {
   private final List<ClientNode> clients = new ArrayList<>();
   private final ChangeFaults changeFaults;
   private final LostLocks lostLocks;
+  private final LostWrites lostWrites;
   private final StaleLeaders staleLeaders;
   private final List<ByzantineClient> liars = new ArrayList<>();
   private final List<OldCopyFault> oldCopies = new ArrayList<>();
@@ -93,6 +94,9 @@ public final class Simulation {
     }
     changeFaults = new ChangeFaults(cluster, RunConfigDraw.stream(config.seed(), "change faults"));
     lostLocks = new LostLocks(cluster, clients, RunConfigDraw.stream(config.seed(), "lost locks"));
+    lostWrites =
+        new LostWrites(
+            cluster.world(), clients, RunConfigDraw.stream(config.seed(), "lost writes"));
     staleLeaders =
         new StaleLeaders(cluster, clients, RunConfigDraw.stream(config.seed(), "stale leaders"));
     cluster
@@ -101,6 +105,7 @@ public final class Simulation {
             changeFaults.onSend(from, to, message) == SimNetwork.Fate.PASS
                     && !staleLeaders.loses(from, to, message)
                     && !isLostByPlot(from, to, message)
+                    && !lostWrites.loses(from, to, message)
                 ? lostLocks.onSend(from, to, message)
                 : SimNetwork.Fate.DROP);
   }
@@ -294,6 +299,7 @@ public final class Simulation {
       case CHANGE_SPLIT, CHANGE_POWER, CHANGE_ABSENCE ->
           world.schedule(event.at(), () -> changeFaults.arm(event));
       case LOST_LOCK -> world.schedule(event.at(), () -> lostLocks.arm(event));
+      case LOST_WRITES -> world.schedule(event.at(), lostWrites::arm);
       case STALE_LEADER -> world.schedule(event.at(), staleLeaders::strike);
       case STRANDED -> forTargets(event, node -> node.machine().failInstalls((int) event.amount()));
       case CLOCK_LEAP -> TimeFaults.leap(cluster, event);

@@ -4,6 +4,7 @@ import dev.lockstep.protocol.replica.ReplicaConfig.Budgets;
 import dev.lockstep.protocol.replica.ReplicaConfig.Checkpointing;
 import dev.lockstep.protocol.replica.ReplicaConfig.Timing;
 import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.Observer;
 import dev.lockstep.simulator.SimCrypto;
@@ -36,6 +37,7 @@ public final class SimClusterBuilder {
   private List<Integer> weights;
   private int window = 1;
   private int joiners;
+  private int rules = RulesVersion.FIRST;
   private View.RequestAuthentication authentication = View.RequestAuthentication.SIGNED;
   private boolean durable = true;
   private boolean codec = true;
@@ -133,6 +135,12 @@ public final class SimClusterBuilder {
   /** Clients call through contacts, if the group suits them. */
   public SimClusterBuilder withContacts() {
     origin = origin.withContacts();
+    return this;
+  }
+
+  /** The group begins with this version of the rules, and not with the first. */
+  public SimClusterBuilder rules(int version) {
+    rules = version;
     return this;
   }
 
@@ -266,7 +274,9 @@ public final class SimClusterBuilder {
             500_000L,
             authentication);
     int tolerated = faultsSet ? faults : (n - 1) / (mode == View.Mode.BYZANTINE ? 3 : 2);
-    View first = View.genesis(mode, window, weights, tolerated, limits.apply(standard));
+    View first =
+        View.genesis(mode, window, weights, tolerated, limits.apply(standard))
+            .withRulesVersion(rules);
     View view = joiners == 0 ? first : first.managedBy(SimCrypto.MANAGERS);
     TreeMap<Integer, List<String>> named = new TreeMap<>();
     scripted.forEach((id, adversary) -> named.put(id, List.of(adversary.name())));

@@ -166,4 +166,9 @@ abstract class Passing implements Actions {
   public final void halt(String reason) {
     world.halt(reason);
   }
+
+  @Override
+  public final boolean authenticatesPeers() {
+    return world.authenticatesPeers();
+  }
 }

@@ -61,7 +61,7 @@ public final class Backlog {
   /** The clients whose unread requests come first, because a proposal may name them. */
   public Set<ClientId> awaited() {
     Set<ClientId> awaited = new HashSet<>();
-    for (Slot slot : window.slots()) {
+    for (Slot slot : window.unapplied()) {
       for (Batch value : slot.values.values()) {
         PooledRequest[] named = pool.named(value);
         for (int i = 0; i < named.length; i++) {
@@ -82,7 +82,7 @@ public final class Backlog {
       return;
     }
     long ordering = 0;
-    for (Slot slot : window.slots()) {
+    for (Slot slot : window.unapplied()) {
       for (Batch value : slot.values.values()) {
         for (PooledRequest named : pool.named(value)) {
           Request body = named.requestOrNull();

@@ -51,7 +51,7 @@ public final class LateBodies {
   private long due(Slot slot) {
     return slot.proposal == null
             || slot.proposal.owed.isEmpty()
-            || slot.acceptedSince >= slot.proposal.since
+            || slot.quorumSince >= slot.proposal.since
         ? Timers.NEVER
         : slot.proposal.since + ROUNDS * timeouts.usualRound();
   }

@@ -199,6 +199,6 @@ public final class Replies implements ViewListener {
         outcome,
         digest,
         result,
-        log.last());
+        log.lastApplied());
   }
 }

@@ -72,7 +72,7 @@ public final class ExtraCheckpoints {
    */
   public boolean hashFor(int peer, long instance) {
     Asker asker = askers.of(peer);
-    if (instance <= log.last()) {
+    if (instance <= log.last() || instance < log.lastApplied()) {
       return checkpoints.isTaking(instance);
     }
     if (clock.now() - asker.spentAt > RENEWAL_MICROS) {
@@ -111,6 +111,15 @@ public final class ExtraCheckpoints {
 
   boolean isWanted(long instance) {
     return isOwed || instance >= wanted;
+  }
+
+  boolean isAskedFor(long instance) {
+    for (int i = 0; i < askers.size(); i++) {
+      if (askers.at(i).instance == instance && askers.at(i).spent < ALLOWANCE) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns whether a peer has asked for this instance, and charges those that have. */

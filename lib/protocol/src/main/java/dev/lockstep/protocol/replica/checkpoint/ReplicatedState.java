@@ -69,6 +69,11 @@ public final class ReplicatedState {
     };
   }
 
+  /** Whether the service has executed this instance, and nothing after it. */
+  boolean isExecuted(long instance) {
+    return executed.stream().allMatch(part -> part.lastInstance() == instance);
+  }
+
   /** Goes on from this state. */
   public void adopt(CheckpointHead head) throws DecodeException {
     restore(parts(head.instance()), head);

@@ -38,13 +38,17 @@ final class LateClients {
    * @param ownDelay by how much this replica has lately been late itself
    */
   void onDecided(Slot slot, long now, long reach, long ownDelay) {
-    if (slot.proposal == null || slot.acceptedSince < slot.proposal.since) {
+    if (slot.proposal == null || slot.quorumSince < slot.proposal.since) {
       return;
     }
-    long first = slot.acceptedSince - slot.proposal.since;
+    long first = slot.quorumSince - slot.proposal.since;
     quickest = first < quickest ? first : quickest + (first - quickest) / QUICKEST_MEMORY;
     // The quickest tells of long wires, the second votes and its own delay of busy machines.
-    long round = Math.max(quickest, Math.max(now - slot.acceptedSince, ownDelay));
+    long round =
+        Math.max(
+            quickest,
+            Math.max(
+                slot.acceptedSince < slot.quorumSince ? 0 : now - slot.acceptedSince, ownDelay));
     long heldUp = first - (reach > 0 ? round + reach : ROUNDS * round);
     if (heldUp <= 0) {
       return;

@@ -32,7 +32,7 @@ public final class DecisionLog {
 
   /** What a decision takes to hold or to send, roughly. */
   public static long weight(Batch batch, Certificate certificate, List<Request> bodies) {
-    long bytes = 512 + 128L * certificate.votes().size();
+    long bytes = 512 + certificate.weight();
     bytes += (long) Reference.BYTES * batch.references().size();
     for (Request body : bodies) {
       bytes += body.weight();
@@ -79,6 +79,8 @@ public final class DecisionLog {
   /** What was appended since a checkpoint was last begun. */
   private long uncoveredBytes;
 
+  private long applied;
+
   /**
    * @param window W
    * @param budget bytes of whole decisions in memory
@@ -93,6 +95,19 @@ public final class DecisionLog {
   /** The last delivered instance, 0 before the first. */
   public long last() {
     return last;
+  }
+
+  /**
+   * The last instance that the sessions and the service have. On the fast path it can be above the
+   * last delivered one (RULES 66).
+   */
+  public long lastApplied() {
+    return Math.max(applied, last());
+  }
+
+  /** The sessions have this instance and nothing after it. */
+  public void onApplied(long instance) {
+    applied = instance;
   }
 
   /** The oldest instance whose whole decision is in memory; above {@link #last} when none is. */
@@ -254,6 +269,7 @@ public final class DecisionLog {
    * @param certificates of the same
    */
   public void restore(long instance, List<Digest> headers, List<Certificate> certificates) {
+    applied = instance;
     for (long t = Math.max(first, firstAhead()); t <= last; t++) {
       passed.keep(ring[index(t)].batch, ring[index(t)].bodies);
     }

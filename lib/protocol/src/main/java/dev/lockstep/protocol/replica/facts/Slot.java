@@ -41,6 +41,9 @@ public final class Slot {
   /** When this replica last cast a first vote here since its start, in microseconds, or -1. */
   public long votedSince = -1;
 
+  /** When this replica last had the first votes that an ACCEPT needs, in microseconds, or -1. */
+  public long quorumSince = -1;
+
   /** When this replica's last ACCEPT was made, in microseconds, or -1. */
   public long acceptedSince = -1;
 

@@ -61,6 +61,11 @@ public final class Window {
     return log.last();
   }
 
+  /** See {@link DecisionLog#lastApplied}. */
+  public long lastApplied() {
+    return log.lastApplied();
+  }
+
   /** The highest instance that may be voted on: W above the last delivered one. */
   public long horizon() {
     return rule.horizon(log.last(), window);
@@ -90,7 +95,12 @@ public final class Window {
     return slots.values();
   }
 
-  /** The same as a copy. */
+  /** Those above the {@linkplain #lastApplied last applied} instance. */
+  public Collection<Slot> unapplied() {
+    return lastApplied() == log.last() ? slots() : slots.tailMap(lastApplied(), false).values();
+  }
+
+  /** All that is held, as a copy. */
   public List<Slot> copy() {
     return new ArrayList<>(slots.values());
   }
@@ -177,8 +187,9 @@ public final class Window {
   /** The instance that must be executed here before a read that arrives now is (RULES 29). */
   public long readBarrier() {
     for (Slot slot : slots.descendingMap().values()) {
-      long locked = slot.consensus.lockedIn();
-      if (locked >= 0 && rule.holdsReads(locked, regency.installed()) && !isFreed(slot)) {
+      long voted =
+          rule.decidingVote(slot.view, slot.consensus.votedIn(), slot.consensus.lockedIn());
+      if (voted >= 0 && rule.holdsReads(voted, regency.installed()) && !isFreed(slot, voted)) {
         return rule.readBarrier(log.last(), slot.instance);
       }
     }
@@ -187,14 +198,13 @@ public final class Window {
 
   /** Whether the SYNC of the installed regency has freed this replica's lock in the slot. */
   public boolean isFreed(Slot slot) {
+    return slot.consensus.lockedIn() >= 0 && isFreed(slot, slot.consensus.lockedIn());
+  }
+
+  private boolean isFreed(Slot slot, long votedIn) {
     return regency.isSynced()
-        && slot.consensus.lockedIn() >= 0
         && regency.speaksFor(slot.view)
-        && rule.isFreed(
-            slot.consensus.lockedIn(),
-            regency.installed(),
-            slot.instance,
-            regency.selection().horizon());
+        && rule.isFreed(votedIn, regency.installed(), slot.instance, regency.selection().horizon());
   }
 
   /** The certificate of a decision, delivered or not, or null. */

@@ -2,6 +2,7 @@ package dev.lockstep.protocol.replica.kernel;
 
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
+import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.view.View;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,11 @@ public final class Life implements DeliveryListener, RegencyListener, ViewListen
 
   public void add(ViewListener listener) {
     onView.add(listener);
+  }
+
+  @Override
+  public void onApplied(long instance, List<Request> requests) {
+    onDelivery.forEach(each -> each.onApplied(instance, requests));
   }
 
   @Override

@@ -28,6 +28,8 @@ public enum Timer {
   TRANSFER,
   /** A request waits too long: the request timeout, doubled as regencies fail. */
   REQUEST,
+  /** A deferred ACCEPT has waited enough: 10 ms, or for a WRITE that is missing one round. */
+  ACCEPT,
   /** A value or a body is missing: the fetch period. */
   VALUE,
   /** An instance is stuck for want of a late client's signed requests: some usual rounds. */

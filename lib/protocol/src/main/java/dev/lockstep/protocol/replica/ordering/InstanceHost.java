@@ -11,6 +11,7 @@ import dev.lockstep.protocol.message.Testimony;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.port.Signatures;
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.protocol.replica.facts.FastPath;
 import dev.lockstep.protocol.replica.facts.Instances;
 import dev.lockstep.protocol.replica.facts.Regency;
 import dev.lockstep.protocol.replica.facts.Slot;
@@ -39,6 +40,7 @@ public final class InstanceHost implements Instances {
   private final Voice voice;
   private final RequestPool pool;
   private final Timeouts timeouts;
+  private final FastPath fast;
   private final VotingRule rule;
   private final Signatures signatures;
 
@@ -53,6 +55,7 @@ public final class InstanceHost implements Instances {
       Voice voice,
       RequestPool pool,
       Timeouts timeouts,
+      FastPath fast,
       VotingRule rule,
       Signatures signatures) {
     this.self = self;
@@ -65,6 +68,7 @@ public final class InstanceHost implements Instances {
     this.voice = voice;
     this.pool = pool;
     this.timeouts = timeouts;
+    this.fast = fast;
     this.rule = rule;
     this.signatures = signatures;
   }
@@ -89,6 +93,7 @@ public final class InstanceHost implements Instances {
     public void persistWrote(long instance, long inRegency, Batch batch, Runnable then) {
       slot.votedSince = clock.now();
       if (!genesis.byzantine()) {
+        slot.quorumSince = clock.now();
         slot.acceptedSince = clock.now();
       }
       durable.persist(new Record.Wrote(instance, inRegency, batch, pool.bodies(batch)), then);
@@ -149,6 +154,28 @@ public final class InstanceHost implements Instances {
     public boolean mayVote(long instance, long inRegency) {
       long installed = regency.installed();
       return inRegency == installed && voice.mayVote(instance, installed);
+    }
+
+    @Override
+    public void onWriteQuorum() {
+      slot.quorumSince = clock.now();
+    }
+
+    @Override
+    public boolean defersAccept() {
+      return fast.defers(slot);
+    }
+
+    @Override
+    public void onDeferred(long inRegency, Digest digest) {
+      fast.deferred()
+          .put(slot.instance, new FastPath.Deferred(slot, inRegency, digest, clock.now()));
+    }
+
+    @Override
+    public void onUnanimous() {
+      fast.onUnanimous(slot.instance);
+      work.touch(slot.instance);
     }
 
     @Override

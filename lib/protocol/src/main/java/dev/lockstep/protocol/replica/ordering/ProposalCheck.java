@@ -2,7 +2,6 @@ package dev.lockstep.protocol.replica.ordering;
 
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Request;
-import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.Slot;
 import dev.lockstep.protocol.replica.facts.Window;
 import dev.lockstep.protocol.replica.requests.PooledRequest;
@@ -17,7 +16,7 @@ final class ProposalCheck implements ValidityRule.Circumstances {
   private final Slot slot;
   private final Batch batch;
   private final PooledRequest[] named;
-  private final DecisionLog log;
+
   private final Window window;
   private final RequestPool pool;
   private final Sessions sessions;
@@ -25,10 +24,10 @@ final class ProposalCheck implements ValidityRule.Circumstances {
   /**
    * @param slot has a proposal
    */
-  ProposalCheck(Slot slot, DecisionLog log, Window window, RequestPool pool, Sessions sessions) {
+  ProposalCheck(Slot slot, Window window, RequestPool pool, Sessions sessions) {
     this.slot = slot;
     batch = slot.proposal.batch();
-    this.log = log;
+
     this.window = window;
     this.pool = pool;
     this.sessions = sessions;
@@ -78,11 +77,11 @@ final class ProposalCheck implements ValidityRule.Circumstances {
       Standing standing = body == null ? Standing.NEXT : sessions.standing(body);
       if (standing == Standing.DELIVERED
           || standing == Standing.SUPERSEDED
-          || (request.votedAt() > log.last() && request.votedAt() != slot.instance)) {
+          || (request.votedAt() > window.lastApplied() && request.votedAt() != slot.instance)) {
         return true;
       }
     }
-    for (Slot other : window.slots()) {
+    for (Slot other : window.unapplied()) {
       if (other != slot && other.decidedValueOrNull() != null && isDecidedIn(other)) {
         return true;
       }

@@ -189,7 +189,7 @@ public final class Proposer implements RegencyListener, DeliveryListener, Leader
   }
 
   private long fillsUntil(int fresh) {
-    boolean isUnderWay = lastProposed > log.last();
+    boolean isUnderWay = lastProposed > window.lastApplied();
     if (timeouts.distances().isLocal()) {
       return pace.fillsUntil(fresh, isUnderWay, limits(), timeouts.base());
     }
@@ -208,14 +208,15 @@ public final class Proposer implements RegencyListener, DeliveryListener, Leader
     if (peers.somebodyWaits()) {
       return nextFiller;
     }
-    boolean isProposed = lastProposed > log.last() && lastProposedTime >= deadline.awaited();
+    boolean isProposed =
+        lastProposed > window.lastApplied() && lastProposedTime >= deadline.awaited();
     return isProposed ? Timers.NEVER : Math.max(nextFiller, deadline.dueAt());
   }
 
   /** Commands that this leader could propose and has not. */
   private int freshRequests() {
     int fresh = pool.proposableCount();
-    for (Slot slot : window.slots()) {
+    for (Slot slot : window.unapplied()) {
       fresh -= slot.proposal == null ? 0 : slot.proposal.commands;
     }
     return fresh;
@@ -225,7 +226,7 @@ public final class Proposer implements RegencyListener, DeliveryListener, Leader
 
   /** What is decided above a gap or fixed by SYNC must not be proposed again. */
   private void markUndelivered() {
-    for (Slot slot : window.slots()) {
+    for (Slot slot : window.unapplied()) {
       Batch decided = slot.decidedValueOrNull();
       Digest fixed = regency.fixedOrNull(slot.instance);
       if (decided != null) {
@@ -316,10 +317,10 @@ public final class Proposer implements RegencyListener, DeliveryListener, Leader
   }
 
   @Override
-  public void onInstance(long instance) {
+  public void onApplied(long instance, List<Request> requests) {
     pace.onDelivered(instance, clock.now());
     if (instance == lastProposed) {
-      pace.await(Request.commands(log.entryOrNull(instance).bodies()) + freshRequests());
+      pace.await(Request.commands(requests) + freshRequests());
     }
   }
 

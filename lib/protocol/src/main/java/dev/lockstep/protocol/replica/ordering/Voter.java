@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.replica.ordering;
 
+import dev.lockstep.protocol.crypto.AcceptSignatures;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Message.Propose;
@@ -100,9 +101,9 @@ public final class Voter implements RegencyListener {
   public void onWrite(int from, Message.Write write) {
     Slot slot = window.open(write.instance());
     if (genesis.byzantine() && slot.view.contains(from)) {
-      long accepted = slot.acceptedSince;
+      long before = slot.quorumSince;
       slot.consensus.onWrite(slot.view.indexOf(from), write.regency(), write.digest());
-      if (slot.acceptedSince != accepted && slot.proposal != null) {
+      if (slot.quorumSince != before && slot.proposal != null) {
         slot.proposal.awaited = from;
       }
     }
@@ -111,7 +112,9 @@ public final class Voter implements RegencyListener {
   /** A second vote, for an instance that is {@linkplain Window#isVotable votable}. */
   public void onAccept(int from, Message.Accept accept) {
     Slot slot = window.open(accept.instance());
-    if (slot.view.contains(from)) {
+    if (!AcceptSignatures.fits(slot.view, accept.signature())) {
+      out.count(Event.BAD_SIGNATURE, from);
+    } else if (slot.view.contains(from)) {
       slot.consensus.onAccept(
           slot.view.indexOf(from), accept.regency(), accept.digest(), accept.signature());
     }
@@ -287,12 +290,14 @@ public final class Voter implements RegencyListener {
   }
 
   private ProposalCheck check(Slot slot) {
-    return new ProposalCheck(slot, log, window, pool, sessions);
+    return new ProposalCheck(slot, window, pool, sessions);
   }
 
   private void vote(Slot slot, Batch batch) {
-    pool.markVoted(batch);
-    pool.markInFlight(batch);
+    if (slot.instance > window.lastApplied()) {
+      pool.markVoted(batch);
+      pool.markInFlight(batch);
+    }
     out.trace("vote", batch);
     slot.consensus.vote(regency.installed(), batch);
   }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.crypto.AcceptSignatures;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.ledger.ClaimCheck;
 import dev.lockstep.protocol.message.Certificate;
@@ -213,15 +214,16 @@ public final class OldCopies {
   private boolean isSigned(Seen seen) {
     Message.Accept vote = seen.vote();
     return !genesis.byzantine()
-        || verifier.replica(
-            self,
-            Statements.accept(
-                genesis.cluster(),
-                seen.view(),
-                vote.instance(),
-                vote.regency(),
-                vote.digest(),
-                self),
-            vote.signature());
+        || new AcceptSignatures(verifier)
+            .isValid(
+                self,
+                Statements.accept(
+                    genesis.cluster(),
+                    seen.view(),
+                    vote.instance(),
+                    vote.regency(),
+                    vote.digest(),
+                    self),
+                vote.signature());
   }
 }

@@ -62,7 +62,7 @@ class LateBodiesTest {
 
   @Test
   void notIfTheOthersWereEnough() {
-    slot.acceptedSince = 1;
+    slot.quorumSince = 1;
     assertThat(bodies.nextDeadline()).isEqualTo(Timers.NEVER);
   }
 }

@@ -52,6 +52,8 @@ class DelivererTest implements DeliveryListener {
           new LostRequests(facts.out, facts.sessions, replies),
           lacking::add,
           instance -> open,
+          facts.fast,
+          () -> false,
           this,
           facts);
 

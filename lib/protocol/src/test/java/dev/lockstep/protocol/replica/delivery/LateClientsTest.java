@@ -22,11 +22,11 @@ class LateClientsTest {
     LateClients late = new LateClients(facts.pool, facts.out);
     Slot slot = facts.window.open(1);
     slot.proposal = new Proposal(new Message.Propose(1, 0, facts.emptyBatch(1, 0), List.of()), 0);
-    slot.acceptedSince = 1_000;
+    slot.quorumSince = slot.acceptedSince = 1_000;
     late.onDecided(slot, 2_000, 0, 0);
     slot.proposal.awaited = 1;
     slot.proposal.late.put(1, Set.of(ALICE));
-    slot.acceptedSince = 400_000;
+    slot.quorumSince = slot.acceptedSince = 400_000;
 
     late.onDecided(slot, 401_000, 0, ownDelay);
     late.onDecided(slot, 401_000, 0, ownDelay);

@@ -29,6 +29,7 @@ import dev.lockstep.simulator.adversary.follower.QuorumEdge;
 import dev.lockstep.simulator.adversary.follower.RandomVotes;
 import dev.lockstep.simulator.adversary.follower.ReplayVotes;
 import dev.lockstep.simulator.adversary.follower.SelectivelySilent;
+import dev.lockstep.simulator.adversary.follower.SplitWrites;
 import dev.lockstep.simulator.adversary.follower.StaleReads;
 import dev.lockstep.simulator.adversary.follower.StopSpam;
 import dev.lockstep.simulator.adversary.leader.Censor;
@@ -438,6 +439,11 @@ public final class Adversaries {
         "shows replicas votes that they never cast",
         Stage.CONTENT,
         FalseMemories::new);
+    add(
+        SplitWrites.NAME,
+        "lets one replica decide on the fast path, or splits the WRITEs, and lies about them",
+        Stage.SPLIT,
+        SplitWrites::new);
     Obstructers.register();
     add(
         FORGED_SEGMENTS,

@@ -1,4 +1,4 @@
-package dev.lockstep.crypto;
+package dev.lockstep.protocol.crypto;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
@@ -18,11 +18,11 @@ import java.util.List;
  * <p>Leaves, nodes and what is signed have labels of their own, so none passes for another. Leaves
  * that no statement takes are zero, which is nobody's hash.
  */
-final class StatementTree {
+public final class StatementTree {
   private static final int MOST_DEPTH = 6;
 
   /** Most statements of a tree: with more, longer paths cost what fewer signatures save. */
-  static final int MOST = 1 << MOST_DEPTH;
+  public static final int MOST = 1 << MOST_DEPTH;
 
   private final int depth;
 
@@ -32,7 +32,7 @@ final class StatementTree {
   /**
    * @param statements two to {@link #MOST}
    */
-  StatementTree(List<byte[]> statements) {
+  public StatementTree(List<byte[]> statements) {
     depth = Integer.SIZE - Integer.numberOfLeadingZeros(statements.size() - 1);
     int leaves = 1 << depth;
     nodes = new Digest[2 * leaves];
@@ -45,12 +45,12 @@ final class StatementTree {
   }
 
   /** What is to be signed. */
-  byte[] root() {
+  public byte[] root() {
     return signed(nodes[1]);
   }
 
   /** A signature of the root, followed by the path of the statement at this position. */
-  Bytes withPath(Bytes signature, int position) {
+  public Bytes withPath(Bytes signature, int position) {
     Encoder out = new Encoder(signature.length() + 1 + depth * Digest.BYTES);
     out.raw(signature.array()).u8(position);
     for (int at = (1 << depth) + position; at > 1; at /= 2) {
@@ -63,7 +63,7 @@ final class StatementTree {
    * What must have been signed if the bytes from here on are the path of the statement; null if
    * they are no path. Without any it is the statement itself.
    */
-  static byte[] rootOrNull(byte[] statement, byte[] bytes, int from) {
+  public static byte[] rootOrNull(byte[] statement, byte[] bytes, int from) {
     if (bytes.length == from) {
       return statement;
     }
