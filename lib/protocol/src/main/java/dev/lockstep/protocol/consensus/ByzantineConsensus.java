@@ -32,6 +32,10 @@ public final class ByzantineConsensus extends AbstractConsensus {
   private long quorumIn = -1;
 
   private boolean isDeferred;
+
+  /** It was deferred, and has not left. */
+  private boolean isOwed;
+
   private Digest unanimous;
 
   public ByzantineConsensus(
@@ -117,7 +121,7 @@ public final class ByzantineConsensus extends AbstractConsensus {
   /** A quorum wrote the value: lock it, and ACCEPT once lock and signature are there. */
   private void onWriteQuorum(long regency, Digest digest) {
     if (lock.regency() >= regency
-        || decision() != null
+        || (decision() != null && !(isOwed && regency == quorumIn))
         || isStopped(regency)
         || !host.mayVote(instance, regency)) {
       return;
@@ -126,6 +130,7 @@ public final class ByzantineConsensus extends AbstractConsensus {
       quorumIn = regency;
       host.onWriteQuorum();
       isDeferred = host.defersAccept();
+      isOwed = isDeferred;
       if (isDeferred) {
         host.onDeferred(regency, digest);
       }
@@ -164,6 +169,11 @@ public final class ByzantineConsensus extends AbstractConsensus {
   }
 
   @Override
+  public boolean owesAccept() {
+    return isOwed && !isStopped(quorumIn) && host.mayVote(instance, quorumIn);
+  }
+
+  @Override
   public Digest unanimous() {
     return unanimous;
   }
@@ -188,8 +198,12 @@ public final class ByzantineConsensus extends AbstractConsensus {
       return;
     }
     accepted = true;
-    if (decision() == null) {
+    if (decision() == null || isOwed) {
       host.broadcastAccept(instance, regency, lock.digest(), signature);
+    }
+    if (isOwed && regency == quorumIn) {
+      isOwed = false;
+      host.onDeferredSent();
     }
     countAccept(self, regency, lock.digest(), signature);
   }

@@ -51,6 +51,9 @@ public interface Consensus {
     /** Every member has written the same value (once). */
     default void onUnanimous() {}
 
+    /** The deferred ACCEPT has left. */
+    default void onDeferredSent() {}
+
     /** The instance is decided (once). */
     void onDecided(long instance);
 
@@ -75,6 +78,14 @@ public interface Consensus {
 
   /** Ends the wait of a deferred ACCEPT. With a null signature, it is signed by itself. */
   default void accept(long regency, Digest digest, Bytes signatureOrNull) {}
+
+  /**
+   * Whether a deferred ACCEPT has still to leave. It does so also after the decision, or a faulty
+   * member could give the certificate to this replica alone, and keep the others from theirs.
+   */
+  default boolean owesAccept() {
+    return false;
+  }
 
   /** The digest that every member has written in one regency, or null. */
   default Digest unanimous() {

@@ -255,9 +255,7 @@ final class Assembly extends AllFacts {
     lateBodies = new LateBodies(clock, window, timeouts, pool, carrier);
     valueFetcher = valueFetcher();
     voter = voter();
-    deferred =
-        new DeferredAccepts(
-            self, genesis, clock, out, window, timeouts, fast, signer, rules.voting());
+    deferred = new DeferredAccepts(self, genesis, clock, out, window, fast, signer, rules.voting());
     proposer = proposer();
     leaseGrantor = new LeaseGrantor(out, regency, voice, grants, rules.lease());
     leaseHolder =

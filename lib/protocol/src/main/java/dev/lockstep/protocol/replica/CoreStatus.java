@@ -11,6 +11,7 @@ import dev.lockstep.protocol.view.View;
  * @param regency the installed one
  * @param isSynced whether the SYNC of the regency was accepted; until then nobody leads
  * @param lastDelivered last instance delivered in order, 0 before the first
+ * @param lastApplied last instance that the service was given; on the fast path it can be later
  * @param isLearner whether it lost its votes and must not vote yet (RULES 27)
  * @param isTentative whether its state came from others and is not proved yet; it says nothing
  *     meanwhile
@@ -28,6 +29,7 @@ public record CoreStatus(
     long regency,
     boolean isSynced,
     long lastDelivered,
+    long lastApplied,
     boolean isLearner,
     boolean isTentative,
     boolean hasRightClock,
@@ -38,7 +40,7 @@ public record CoreStatus(
 
   /** Of a replica that has not started. */
   public static CoreStatus before(View first) {
-    return new CoreStatus(first, 0, true, 0, false, false, true, 0, 0, 0, TransferStatus.NONE);
+    return new CoreStatus(first, 0, true, 0, 0, false, false, true, 0, 0, 0, TransferStatus.NONE);
   }
 
   static CoreStatus of(Assembly parts) {
@@ -47,6 +49,7 @@ public record CoreStatus(
         parts.regency.installed(),
         parts.regency.isSynced(),
         parts.log.last(),
+        parts.log.lastApplied(),
         !parts.voice.mayTestify(),
         parts.voice.isTentative(),
         parts.clocks.agreed(),

@@ -20,6 +20,7 @@ final class Occasions {
     life.add((DeliveryListener) parts.membership);
     life.add((DeliveryListener) parts.proposer);
     life.add(parts.deliverer);
+    life.add((DeliveryListener) parts.deferred);
     life.add(parts.startup);
     life.add(parts.recovery);
     life.add(parts.reads);
@@ -35,7 +36,7 @@ final class Occasions {
     life.add((DeliveryListener) parts.syncLeader);
     life.add(parts.certifier);
     life.add((RegencyListener) parts.voter);
-    life.add(parts.deferred);
+    life.add((RegencyListener) parts.deferred);
     life.add((RegencyListener) parts.proposer);
     life.add(parts.decisions);
     life.add(parts.leaderWatch);

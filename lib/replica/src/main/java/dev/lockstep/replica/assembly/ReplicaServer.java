@@ -134,7 +134,8 @@ public final class ReplicaServer {
         new StatusPage(
             given.clock.instant(),
             parts.serviceWatch()::addTo,
-            given.innermost() instanceof StateSize size ? size : null);
+            given.innermost() instanceof StateSize size ? size : null,
+            () -> parts.protocol().status().lastApplied());
     DirectQueryServer direct =
         new DirectQueryServer(
             given,

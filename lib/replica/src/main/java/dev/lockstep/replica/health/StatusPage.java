@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,11 @@ import org.jspecify.annotations.Nullable;
  * @param service adds the fields about the service's code
  */
 @NullMarked
-public record StatusPage(Instant started, Consumer<ObjectNode> service, @Nullable StateSize size) {
+public record StatusPage(
+    Instant started,
+    Consumer<ObjectNode> service,
+    @Nullable StateSize size,
+    LongSupplier lastApplied) {
   private static final List<String> KEYS_FOR_CLIENTS =
       List.of(
           "version",
@@ -98,6 +103,7 @@ public record StatusPage(Instant started, Consumer<ObjectNode> service, @Nullabl
         .put("regency", now.regency())
         .put("leader", now.leader())
         .put("lastDelivered", now.lastDelivered())
+        .put("lastApplied", lastApplied.getAsLong())
         .put("lag", now.lag())
         .put("pendingRequests", now.pendingRequests())
         .put("clients", now.clients())

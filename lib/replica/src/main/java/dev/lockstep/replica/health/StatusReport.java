@@ -219,6 +219,7 @@ public final class StatusReport {
             -1,
             false,
             -1,
+            -1,
             last.isLearner(),
             last.isTentative(),
             last.hasRightClock(),

@@ -273,7 +273,7 @@ public final class StorageCare implements PeerRepairs.Connection {
       @Override
       public boolean ask() throws IOException {
         boolean hasAsked = obstacle(status.ask()).isEmpty() && core.takeCheckpointSoon();
-        askedAfter = core.ask(replica -> replica.lastDelivered());
+        askedAfter = core.ask(Replica::lastApplied);
         return hasAsked;
       }
 

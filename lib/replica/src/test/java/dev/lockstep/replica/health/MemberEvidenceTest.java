@@ -30,7 +30,7 @@ class MemberEvidenceTest {
     for (int look = 0; look < 30; look++) {
       long at = 100 + look * instances;
       CoreStatus own =
-          new CoreStatus(VIEW, 0, true, at, false, false, true, 0, 0, 0, TransferStatus.NONE);
+          new CoreStatus(VIEW, 0, true, at, at, false, false, true, 0, 0, 0, TransferStatus.NONE);
       MemberEvidence.Sight sight =
           new MemberEvidence.Sight(true, atInstance.apply(at), own, false, false);
       evidence.look(sight, true, false);
@@ -60,7 +60,7 @@ class MemberEvidenceTest {
   void aReturningMemberCountsOnceItHasWhatItMissed() {
     MemberEvidence evidence = new MemberEvidence();
     CoreStatus own =
-        new CoreStatus(VIEW, 0, true, 100, false, false, true, 0, 0, 0, TransferStatus.NONE);
+        new CoreStatus(VIEW, 0, true, 100, 100, false, false, true, 0, 0, 0, TransferStatus.NONE);
     PeerStatus old = new PeerStatus(0, true, 0, 0, 10, 0);
     evidence.look(new MemberEvidence.Sight(false, old, own, false, false), true, false);
     assertThat(evidence.fault(new MemberEvidence.Sight(true, old, own, false, false)))

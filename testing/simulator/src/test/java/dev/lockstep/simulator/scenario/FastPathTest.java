@@ -9,7 +9,6 @@ import dev.lockstep.protocol.crypto.AcceptSignatures;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.facts.FastPath;
-import dev.lockstep.protocol.replica.ordering.DeferredAccepts;
 import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.simulator.machine.Variant;
@@ -37,7 +36,7 @@ class FastPathTest {
     ScriptedClient alice = Scenario.client(cluster, "alice");
     do {
       Scenario.serve(cluster, alice, 1);
-      cluster.runFor(2 * DeferredAccepts.LONGEST_WAIT);
+      cluster.runFor(2 * FastPath.LONGEST_WAIT);
     } while (Scenario.last(cluster) % FastPath.PERIOD != 0);
     return alice;
   }
@@ -69,7 +68,7 @@ class FastPathTest {
     assertThat(signaturesOf(cluster, 1, since)).isEmpty();
     assertThat(Scenario.last(cluster)).isEqualTo(before);
 
-    cluster.runFor(2 * DeferredAccepts.LONGEST_WAIT);
+    cluster.runFor(2 * FastPath.LONGEST_WAIT);
     assertThat(Scenario.decided(cluster, 1, before + 1).certificate().votes()).hasSize(3);
     cluster.finish();
   }
@@ -81,7 +80,7 @@ class FastPathTest {
     long since = cluster.now();
 
     time(cluster, alice, 4);
-    cluster.runFor(DeferredAccepts.LONGEST_WAIT / 4);
+    cluster.runFor(FastPath.LONGEST_WAIT / 4);
 
     List<Bytes> signatures = signaturesOf(cluster, 1, since);
     assertThat(signatures).hasSize(4);
@@ -197,11 +196,44 @@ class FastPathTest {
     ScriptedClient alice = warm(cluster);
     long before = Scenario.last(cluster);
     time(cluster, alice, 1);
-    cluster.runFor(DeferredAccepts.LONGEST_WAIT / 10);
+    cluster.runFor(FastPath.LONGEST_WAIT / 10);
 
     cluster.replica(2).handOver();
-    cluster.runFor(DeferredAccepts.LONGEST_WAIT / 2);
+    cluster.runFor(FastPath.LONGEST_WAIT / 2);
 
     assertThat(cluster.replica(2).lastDelivered()).isEqualTo(before + 1);
+  }
+
+  /** Replica 2 lacks the last WRITE, and gets its certificates before its own ACCEPTs leave. */
+  @Test
+  void aMemberCannotKeepTheOthersFromTheirCertificates() {
+    SimCluster cluster = group().start();
+    ScriptedClient alice = warm(cluster);
+    long last = Scenario.last(cluster) + 4;
+    cluster.drop(Scenario.write(last, 0).and(said -> said.isFrom(3) && said.isTo(2)));
+    cluster.drop(ACCEPTS.and(said -> said.isFrom(3) && !said.isTo(2)));
+    time(cluster, alice, 3);
+    alice.submit(KvOperation.add(1, 1));
+    cluster.runUntil(
+        () -> !cluster.sent(Scenario.write(last, 0).and(said -> said.isFrom(2))).isEmpty());
+    cluster.replica(2).stallDisk(FastPath.LONGEST_WAIT / 4);
+
+    cluster.runFor(FastPath.LONGEST_WAIT);
+
+    assertThat(cluster.replica(0).lastDelivered()).isEqualTo(last);
+  }
+
+  @Test
+  void aMemberThatLosesItsStateStillSendsTheAcceptThatItOwes() {
+    SimCluster cluster = group().withStore().checkpoints(1000, 4096).start();
+    ScriptedClient alice = warm(cluster);
+    long before = Scenario.last(cluster);
+    cluster.drop(ACCEPTS.and(said -> said.isFrom(3)));
+    time(cluster, alice, 1);
+
+    cluster.replica(2).loseState();
+    cluster.runFor(2 * FastPath.LONGEST_WAIT);
+
+    assertThat(cluster.replica(0).lastDelivered()).isEqualTo(before + 1);
   }
 }

@@ -54,9 +54,13 @@ final class GroupPosition {
 
   private static Recency.Report report(AdminClient.Answer answer) {
     JsonNode status = answer.statusOrNull();
-    return status == null
-        ? new Recency.Report(0, 0, false)
-        : new Recency.Report(
-            status.path("lastDelivered").asLong(), status.path("lag").asLong(), answer.takesPart());
+    if (status == null) {
+      return new Recency.Report(0, 0, false);
+    }
+    // The fast path answers a call before its decision is in the log.
+    long delivered = status.path("lastDelivered").asLong();
+    long lag =
+        Math.max(status.path("lag").asLong(), status.path("lastApplied").asLong() - delivered);
+    return new Recency.Report(delivered, lag, answer.takesPart());
   }
 }

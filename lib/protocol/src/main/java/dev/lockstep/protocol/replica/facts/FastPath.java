@@ -21,6 +21,12 @@ public final class FastPath {
   /** With a smaller window, the next proposal would wait for the deferred ACCEPTs. */
   private static final int LEAST_WINDOW = 4;
 
+  /** The longest wait of an ACCEPT, in microseconds. */
+  public static final long LONGEST_WAIT = 10_000;
+
+  /** Rounds over which the usual one is a mean, roughly. */
+  private static final int ROUND_MEMORY = 16;
+
   /**
    * An ACCEPT that waits.
    *
@@ -34,6 +40,7 @@ public final class FastPath {
   private final Distances distances;
   private final boolean arePeersAuthenticated;
   private final TreeMap<Long, Deferred> deferred = new TreeMap<>();
+  private long round;
   private long pausedUpTo;
   private long lastUnanimous = -PERIOD;
 
@@ -68,6 +75,19 @@ public final class FastPath {
         && slot.instance - lastUnanimous <= PERIOD
         && slot.view.window() >= LEAST_WINDOW
         && isOpen(slot);
+  }
+
+  /** So many microseconds have passed from this replica's vote to a quorum of WRITEs. */
+  public void onWriteRound(long micros) {
+    round += (Math.min(micros, LONGEST_WAIT) - round) / ROUND_MEMORY;
+  }
+
+  /**
+   * How long the last WRITE is awaited, in microseconds: about as long as the ACCEPTs would take.
+   * Their own time is no measure, because a faulty member could raise it by making others wait.
+   */
+  public long patience() {
+    return round;
   }
 
   /** Every member has written the same value at the instance. */

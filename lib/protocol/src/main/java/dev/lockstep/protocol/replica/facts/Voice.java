@@ -49,6 +49,9 @@ public final class Voice {
 
   private boolean tentative;
 
+  /** It is tentative only because its service has lost the state. */
+  private boolean hasOwnLog;
+
   /** What contradicts the tentative state, or null. */
   private String contradiction;
 
@@ -129,13 +132,24 @@ public final class Voice {
 
   /** Whether a vote for the instance may be cast in the regency now. */
   public boolean mayVote(long instance, long inRegency) {
+    return !tentative && mayVoteByOwnLog(instance, inRegency);
+  }
+
+  /**
+   * The same for the ACCEPT of an instance that it has written in that regency. This needs no
+   * service, and others may have applied the value and cannot go on without it (RULES 66).
+   */
+  public boolean mayFinishVote(long instance, long inRegency) {
+    return (!tentative || hasOwnLog) && mayVoteByOwnLog(instance, inRegency);
+  }
+
+  private boolean mayVoteByOwnLog(long instance, long inRegency) {
     boolean may =
         !halted
             && inRegency == regency.installed()
             && regency.isSynced()
             && instance > regency.selection().prefix()
             && !isLearner()
-            && !tentative
             && instance > muteUntil
             && log.last() >= silentUntil
             && rule.isVoter(regency.viewAt(instance), regency.self())
@@ -349,9 +363,16 @@ public final class Voice {
     work.touchAll();
   }
 
+  /** Its service has lost the state. The log is its own until it installs one. */
+  public void onStateLost() {
+    setTentative(true);
+    hasOwnLog = true;
+  }
+
   /** Its state is that of others from now on, and is not proved; or it is. */
   public void setTentative(boolean tentative) {
     this.tentative = tentative;
+    hasOwnLog = false;
     if (!tentative && contradiction != null) {
       halt(contradiction); // the state was right after all
     }

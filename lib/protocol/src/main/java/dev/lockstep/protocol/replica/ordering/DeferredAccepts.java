@@ -7,9 +7,9 @@ import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.facts.FastPath;
 import dev.lockstep.protocol.replica.facts.Slot;
-import dev.lockstep.protocol.replica.facts.Timeouts;
 import dev.lockstep.protocol.replica.facts.Window;
 import dev.lockstep.protocol.replica.kernel.Clock;
+import dev.lockstep.protocol.replica.kernel.DeliveryListener;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.RegencyListener;
 import dev.lockstep.protocol.replica.kernel.Timers;
@@ -28,9 +28,7 @@ import org.jspecify.annotations.Nullable;
  * leaves by itself. Times are in microseconds.
  */
 @NullMarked
-public final class DeferredAccepts implements RegencyListener {
-  /** The longest wait of an applied instance's ACCEPT. */
-  public static final long LONGEST_WAIT = 10_000;
+public final class DeferredAccepts implements RegencyListener, DeliveryListener {
 
   /** With larger groups, longer paths would cost what fewer signatures save. */
   private static final int LARGEST_GROUP = 16;
@@ -40,7 +38,7 @@ public final class DeferredAccepts implements RegencyListener {
   private final Clock clock;
   private final Outbox out;
   private final Window window;
-  private final Timeouts timeouts;
+
   private final FastPath fast;
   private final Signer signer;
   private final VotingRule rule;
@@ -51,7 +49,6 @@ public final class DeferredAccepts implements RegencyListener {
       Clock clock,
       Outbox out,
       Window window,
-      Timeouts timeouts,
       FastPath fast,
       Signer signer,
       VotingRule rule) {
@@ -60,7 +57,7 @@ public final class DeferredAccepts implements RegencyListener {
     this.clock = clock;
     this.out = out;
     this.window = window;
-    this.timeouts = timeouts;
+
     this.fast = fast;
     this.signer = signer;
     this.rule = rule;
@@ -136,16 +133,15 @@ public final class DeferredAccepts implements RegencyListener {
     return fast.deferred().isEmpty() ? Timers.NEVER : Math.min(missedAt(), overdueAt());
   }
 
-  /** To wait longer for the last WRITE than the ACCEPTs would take gains nothing. */
   private long missedAt() {
     Map.Entry<Long, FastPath.Deferred> next = fast.deferred().higherEntry(window.lastApplied());
-    return next == null ? Timers.NEVER : next.getValue().since() + timeouts.usualRound();
+    return next == null ? Timers.NEVER : next.getValue().since() + fast.patience();
   }
 
   private long overdueAt() {
     FastPath.Deferred first = fast.deferred().firstEntry().getValue();
     return first.slot().instance <= window.lastApplied()
-        ? first.since() + LONGEST_WAIT
+        ? first.since() + FastPath.LONGEST_WAIT
         : Timers.NEVER;
   }
 
@@ -162,5 +158,12 @@ public final class DeferredAccepts implements RegencyListener {
   @Override
   public void onInstalled(long regency) {
     fast.deferred().clear();
+    fast.pause(window.horizon());
+  }
+
+  /** A slot that is put aside may return, and must not wait for ever then. */
+  @Override
+  public void onAdopted(long instance) {
+    sendAll();
   }
 }

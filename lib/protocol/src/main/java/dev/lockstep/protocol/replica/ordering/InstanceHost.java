@@ -153,12 +153,18 @@ public final class InstanceHost implements Instances {
     @Override
     public boolean mayVote(long instance, long inRegency) {
       long installed = regency.installed();
-      return inRegency == installed && voice.mayVote(instance, installed);
+      return inRegency == installed
+          && (slot.consensus.votedIn() == installed
+              ? voice.mayFinishVote(instance, installed)
+              : voice.mayVote(instance, installed));
     }
 
     @Override
     public void onWriteQuorum() {
       slot.quorumSince = clock.now();
+      if (slot.votedSince >= 0) {
+        fast.onWriteRound(clock.now() - slot.votedSince);
+      }
     }
 
     @Override
@@ -175,6 +181,11 @@ public final class InstanceHost implements Instances {
     @Override
     public void onUnanimous() {
       fast.onUnanimous(slot.instance);
+      work.touch(slot.instance);
+    }
+
+    @Override
+    public void onDeferredSent() {
       work.touch(slot.instance);
     }
 

@@ -233,7 +233,7 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
       floor = log.firstStored() - 2;
       floorView = views.newestDecided().id();
       voice.onDroppedVotes(log.last());
-      voice.setTentative(true);
+      voice.onStateLost();
     }
     switch (phases.now()) {
       case NONE -> begin("the service has lost its state");

@@ -28,14 +28,13 @@ class DeferredAcceptsTest {
           facts.clock,
           facts.out,
           facts.window,
-          facts.timeouts,
           facts.fast,
           _ -> new Bytes(new byte[AcceptSignatures.BYTES]),
           VotingRule.STANDARD);
 
   @BeforeEach
   void knowsTheUsualRound() {
-    IntStream.range(0, 100).forEach(_ -> facts.timeouts.onRound(ROUND));
+    IntStream.range(0, 200).forEach(_ -> facts.fast.onWriteRound(ROUND));
   }
 
   private void defer(long... instances) {
@@ -64,7 +63,7 @@ class DeferredAcceptsTest {
     facts.log.onApplied(5);
     accepts.advance();
     assertThat(facts.fast.deferred()).containsOnlyKeys(5L);
-    assertThat(accepts.nextDeadline()).isEqualTo(DeferredAccepts.LONGEST_WAIT);
+    assertThat(accepts.nextDeadline()).isEqualTo(FastPath.LONGEST_WAIT);
 
     facts.at(accepts.nextDeadline());
     accepts.onTime();
@@ -76,7 +75,7 @@ class DeferredAcceptsTest {
   void aMissingWriteIsAwaitedForOneRoundAndPausesThePeriod() {
     defer(1, 2);
     facts.log.onApplied(1);
-    assertThat(accepts.nextDeadline()).isCloseTo(ROUND, Offset.offset(10L));
+    assertThat(accepts.nextDeadline()).isCloseTo(ROUND, Offset.offset(20L));
 
     facts.at(accepts.nextDeadline());
     accepts.onTime();

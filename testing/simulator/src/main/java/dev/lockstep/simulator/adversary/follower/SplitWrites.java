@@ -18,8 +18,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Lies across the fast and the slow path (RULES 66). Now and then its WRITE reaches one replica
  * only, so that this one alone decides. As a leader it has a quorum lock one value, and the others
- * write another. It sends no ACCEPT for either. Its STOPDATA then hides its votes, lists every
- * value that it knows, or claims a lock on the oldest.
+ * write another. It sends no ACCEPT for either. Its STOPDATA then hides its votes, lists both
+ * values of a split, or claims a lock on a value of an earlier regency.
  */
 @NullMarked
 public final class SplitWrites extends Behaviour {
@@ -81,7 +81,7 @@ public final class SplitWrites extends Behaviour {
         t++) {
       List<Batch> known = known(context, t, core.regency());
       if (known.size() > 1) {
-        open.add(claim(t, known, core.regency()));
+        open.add(claim(t, known));
       }
     }
     Testimony told =
@@ -112,24 +112,22 @@ public final class SplitWrites extends Behaviour {
     return batch.header().proposedInRegency();
   }
 
-  private static Testimony.Open claim(long instance, List<Batch> known, long regency) {
-    Batch oldest = known.getFirst();
-    if (proposedIn(oldest) < proposedIn(known.getLast())) {
-      return new Testimony.Open(
-          instance,
-          null,
-          new Testimony.Lock(proposedIn(oldest), oldest.digest()),
-          List.of(new Testimony.Written(proposedIn(oldest), oldest.digest())));
-    }
+  private static Testimony.Open claim(long instance, List<Batch> known) {
+    Batch first = known.getFirst();
+    Batch locked = proposedIn(first) < proposedIn(known.getLast()) ? first : known.getLast();
     return new Testimony.Open(
         instance,
         null,
-        Testimony.Lock.NONE,
-        known.stream().map(each -> new Testimony.Written(regency - 1, each.digest())).toList());
+        new Testimony.Lock(proposedIn(locked), locked.digest()),
+        List.of(new Testimony.Written(proposedIn(first), first.digest())));
   }
 
   @Override
   public boolean onReceive(AdversaryContext context, int from, Message.ReplicaMessage message) {
-    return RewritingLeader.serveValue(context, from, message);
+    // Its own core must not decide a value that it has split, or it would tell the others.
+    return !(message instanceof Message.Accept accept
+            && leads(context, accept.regency())
+            && splits(accept.instance(), accept.regency()))
+        && RewritingLeader.serveValue(context, from, message);
   }
 }
