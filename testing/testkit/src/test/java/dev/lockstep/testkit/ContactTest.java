@@ -5,6 +5,8 @@ import static dev.lockstep.testkit.LocalClusterTest.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.testkit.LocalClusterTest.Adder;
 import dev.lockstep.testsupport.Await;
 import java.util.ArrayList;
@@ -63,6 +65,28 @@ class ContactTest {
 
       assertThat(sums.stream().sorted())
           .containsExactlyElementsOf(LongStream.rangeClosed(1, sums.size()).boxed().toList());
+    }
+  }
+
+  @Test
+  void readsAndSignedRequestsUseThemToo() {
+    try (LocalCluster<Adder> cluster =
+        LocalCluster.builder(4, 1, Adder::new)
+            .limits(Limits.defaults(View.RequestAuthentication.SIGNED))
+            .start()) {
+      List<ServiceProxy> clients = Stream.generate(cluster::newClient).limit(CLIENTS).toList();
+      callUntilCarried(cluster, clients);
+      double before = taken(cluster, 3);
+
+      Await.until(
+          "reads go through contacts",
+          () -> {
+            clients.stream()
+                .map(client -> client.invokeUnorderedAsync(add(0)))
+                .toList()
+                .forEach(read -> assertThat(value(read.join())).isEqualTo(sums.size()));
+            return taken(cluster, 3) > before + 2 * CLIENTS;
+          });
     }
   }
 

@@ -21,7 +21,7 @@ final class CarriedCalls {
   static final int MOST_OPEN = 8;
 
   /** The way back. */
-  record Route(Pass pass, long counter, int contact, long since) {}
+  record Route(Pass pass, long counter, int contact, boolean isRead, long since) {}
 
   private final Passes passes;
   private final ContactServer.Core core;
@@ -34,7 +34,7 @@ final class CarriedCalls {
     this.rule = rule;
   }
 
-  /** Returns whether the core got it. */
+  /** Returns whether it was taken. */
   boolean take(Call call, boolean isLeader, long now) {
     Payload payload = call.payload();
     Pass pass = passes.valid(call.next().pass());
@@ -43,23 +43,35 @@ final class CarriedCalls {
       return false;
     }
     boolean hasRoom = pass.open < MOST_OPEN && !routes.containsKey(payload.digest());
-    // A follower must not refuse what the leader may propose.
-    if (payload.counter() <= pass.taken
+    boolean isRead = payload.isRead();
+    boolean isSigned = !isRead && core.quorums().view().requestsAreSigned();
+    // A follower must not refuse what the leader may propose, unless that proves itself.
+    boolean mayRefuse = isLeader || isRead || isSigned;
+    if (payload.counter() <= (isRead ? pass.takenRead : pass.taken)
         || !rule.isCarried(payload.counter(), pass.recalled)
-        || (isLeader && (pass.isClosed() || !hasRoom))) {
+        || (mayRefuse && (pass.isClosed() || !hasRoom))) {
       core.count(Event.DROPPED);
       return false;
     }
-    pass.taken = payload.counter();
+    if (isRead) {
+      pass.takenRead = payload.counter();
+    } else {
+      pass.taken = payload.counter();
+    }
     core.count(Event.TAKEN);
-    core.take(pass.channel.client(), payload.message());
+    if (isSigned) {
+      pass.channel.receive(payload.message());
+    } else {
+      core.take(pass.channel.client(), payload.message());
+    }
     // Only now: a call that the core answers at once, as it does a replay, keeps its room for a
     // while.
     if (pass.isClosed()) {
       passes.spend(pass);
     } else if (hasRoom) {
       pass.open++;
-      routes.put(payload.digest(), new Route(pass, payload.counter(), payload.contact(), now));
+      routes.put(
+          payload.digest(), new Route(pass, payload.counter(), payload.contact(), isRead, now));
     }
     return true;
   }

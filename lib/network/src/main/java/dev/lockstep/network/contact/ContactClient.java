@@ -10,6 +10,7 @@ import dev.lockstep.network.contact.ContactFrame.Witness;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.client.Client;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.view.QuorumSystem;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,12 +39,16 @@ public final class ContactClient {
 
   private record Offered(int leader, long pass, PassKey key) {}
 
-  private record Timed(Digest request, long since) {}
+  private record Timed(Digest request, boolean isRead, long since) {}
 
   private final Client core;
   private final Host host;
   private final ContactRule rule;
-  private final ContactChoice choice;
+
+  /** A read is quicker than a command, so each kind has its own yardstick. */
+  private final ContactChoice forCommands;
+
+  private final ContactChoice forReads;
   private final Set<Integer> connected = new TreeSet<>();
 
   /** The last one on each connection, also if it is a withdrawal. */
@@ -68,7 +73,12 @@ public final class ContactClient {
     this.core = core;
     this.host = host;
     this.rule = rule;
-    choice = new ContactChoice(rule, retransmit, first);
+    forCommands = new ContactChoice(rule, retransmit, first);
+    forReads = new ContactChoice(rule, retransmit, first);
+  }
+
+  private ContactChoice choice(Timed call) {
+    return call.isRead ? forReads : forCommands;
   }
 
   /** There is a new connection to the replica, which has no offer yet. */
@@ -100,7 +110,7 @@ public final class ContactClient {
       if (carried != null
           && replica == contact
           && answer.reply().requestDigest().equals(carried.request)) {
-        onAnswer(answer);
+        onAnswer(answer, carried.isRead);
         recallNow(); // unless that has completed it
       }
     } else if (frame instanceof Recall declined
@@ -110,16 +120,16 @@ public final class ContactClient {
     }
   }
 
-  private void onAnswer(Answer answer) {
+  private void onAnswer(Answer answer, boolean isRead) {
     Message.Reply reply = answer.reply();
-    byte[] covered = PassKey.covered(reply);
+    byte[] covered = PassKey.covered(reply, counter, isRead, rule);
     List<Integer> replicas = new ArrayList<>();
     if (reply.result() != null) { // a long one has come by itself
       replicas.add(contact);
     }
     for (Witness witness : answer.witnesses()) {
       Offered offer = offers.get(witness.replica());
-      if (offer != null && rule.isFromReplica(offer.key.forReply(covered), witness.tag())) {
+      if (offer != null && rule.isFromReplica(offer.key.forReply(covered, isRead), witness.tag())) {
         replicas.add(witness.replica());
       }
     }
@@ -129,17 +139,18 @@ public final class ContactClient {
   /** See {@link dev.lockstep.protocol.client.ClientActions#sendThroughContact}. */
   public boolean send(Message.ClientRequest message, long now) {
     noteEnded(now);
-    Timed timed = new Timed(message.request().digest(), now);
-    if (carried == null && carry(message, now)) {
+    Request request = message.request();
+    Timed timed = new Timed(request.digest(), request.kind() == Request.Kind.UNORDERED, now);
+    if (carried == null && carry(message, choice(timed), now)) {
       carried = timed;
-      recallAt = now + choice.patience();
+      recallAt = now + choice(timed).patience();
       return true;
     }
     direct = timed;
     return false;
   }
 
-  private boolean carry(Message.ClientRequest message, long now) {
+  private boolean carry(Message.ClientRequest message, ContactChoice choice, long now) {
     if (offers.isEmpty() || message.request().operation().length() > ContactFrame.MOST_BYTES) {
       return false;
     }
@@ -154,7 +165,7 @@ public final class ContactClient {
             ++counter,
             contact,
             new Message.ClientRequest(message.request(), contact, message.answered(), false));
-    int leader = offerOf(contact).leader;
+    int leader = payload.isRead() ? ContactFrame.WITHDRAWN : offerOf(contact).leader;
     List<Stamp> stamps = new ArrayList<>(members.size());
     for (int member : members) {
       if (member != leader) {
@@ -162,9 +173,12 @@ public final class ContactClient {
         stamps.add(new Stamp(member, offer.pass, offer.key.forFollower(payload)));
       }
     }
-    Offered offer = offerOf(leader);
-    stamps.add(
-        new Stamp(leader, offer.pass, offer.key.forLeader(payload, rule.coveredForLeader(stamps))));
+    if (!payload.isRead()) {
+      Offered offer = offerOf(leader);
+      stamps.add(
+          new Stamp(
+              leader, offer.pass, offer.key.forLeader(payload, rule.coveredForLeader(stamps))));
+    }
     host.send(contact, new Call(payload, stamps));
     return true;
   }
@@ -206,7 +220,7 @@ public final class ContactClient {
     Timed late = carried;
     if (late != null && now >= recallAt) {
       carried = null;
-      choice.onRecalled(contact, now);
+      choice(late).onRecalled(contact, now);
       Recall recall = new Recall(counter);
       // A replica that has made no offer may be of a release that does not know the frame.
       offers.keySet().forEach(replica -> host.send(replica, recall));
@@ -216,11 +230,11 @@ public final class ContactClient {
 
   private void noteEnded(long now) {
     if (carried != null && !core.isUnderWay(carried.request)) {
-      choice.onCarried(contact, now - carried.since, now);
+      choice(carried).onCarried(contact, now - carried.since, now);
       carried = null;
     }
     if (direct != null && !core.isUnderWay(direct.request)) {
-      choice.onDirect(now - direct.since);
+      choice(direct).onDirect(now - direct.since);
       direct = null;
     }
   }

@@ -117,7 +117,8 @@ public final class ContactCodec {
   }
 
   private static Call call(Decoder in) throws DecodeException {
-    Payload payload = payload(in.bytes(MOST_BYTES + ENVELOPE_BYTES, "call"));
+    Payload payload =
+        payload(in.bytes(MOST_BYTES + ENVELOPE_BYTES + LIMITS.signatureBytes(), "call"));
     List<Stamp> stamps =
         in.list(MOST_MEMBERS, Tag.BYTES, "stamps", at -> new Stamp(at.i32(), at.i64(), tag(at)));
     if (stamps.isEmpty()) {
@@ -132,10 +133,11 @@ public final class ContactCodec {
     int contact = in.i32();
     byte[] rest = Arrays.copyOfRange(bytes.array(), in.position(), bytes.length());
     if (Codec.decode(rest, LIMITS) instanceof Message.ClientRequest message
-        && message.request().kind() == Request.Kind.ORDERED) {
+        && (message.request().kind() == Request.Kind.ORDERED
+            || message.request().kind() == Request.Kind.UNORDERED)) {
       return new Payload(counter, contact, message, bytes);
     }
-    throw in.refuse("no ordered request");
+    throw in.refuse("no command and no read");
   }
 
   private static Message.Reply reply(Decoder in) throws DecodeException {

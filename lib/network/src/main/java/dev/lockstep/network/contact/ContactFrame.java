@@ -6,6 +6,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Request;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -17,6 +18,9 @@ public sealed interface ContactFrame {
 
   /** With more members, the tags would not fit the room that a frame has beside a request. */
   int MOST_MEMBERS = 31;
+
+  /** The same beside a signature. */
+  int MOST_SIGNED_MEMBERS = 13;
 
   /** Calls or receipts in one frame. */
   int MOST_ENTRIES = 256;
@@ -53,7 +57,10 @@ public sealed interface ContactFrame {
     }
   }
 
-  /** From a contact to the leader, and from the leader to a follower with that one's stamps. */
+  /**
+   * From a contact to the leader, and from the leader to a follower with that one's stamps. A read
+   * goes from the contact to each member.
+   */
   record Calls(List<Call> calls) implements ContactFrame {}
 
   /** From a replica to a contact: it has answered these requests. */
@@ -84,6 +91,11 @@ public sealed interface ContactFrame {
           contact,
           message,
           new Bytes(out.i64(counter).i32(contact).raw(request).toByteArray()));
+    }
+
+    /** Whether it is an unordered read. */
+    public boolean isRead() {
+      return message.request().kind() == Request.Kind.UNORDERED;
     }
 
     Digest digest() {

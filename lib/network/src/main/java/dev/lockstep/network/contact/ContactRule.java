@@ -2,6 +2,7 @@ package dev.lockstep.network.contact;
 
 import dev.lockstep.network.contact.ContactFrame.Stamp;
 import dev.lockstep.network.contact.PassKey.Tag;
+import dev.lockstep.protocol.message.Message;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -26,6 +27,22 @@ public interface ContactRule {
    */
   default List<Stamp> coveredForLeader(List<Stamp> followers) {
     return followers;
+  }
+
+  /**
+   * What a tag covers of the reply to a read. Replicas that agree on the result may have reached
+   * different instances, so that is left out.
+   */
+  default Message.Reply coveredOfRead(Message.Reply reply) {
+    return new Message.Reply(
+        reply.view(),
+        reply.session(),
+        reply.sequence(),
+        reply.requestDigest(),
+        reply.outcome(),
+        reply.resultDigest(),
+        null,
+        0);
   }
 
   /**

@@ -11,7 +11,9 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.QuorumSystem;
+import dev.lockstep.protocol.view.View;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -41,6 +43,12 @@ public final class ContactServer {
 
     /** Does nothing once the connection has ended. */
     void send(ContactFrame frame);
+
+    /**
+     * Treats a signed request as if it had come over this connection, so that its signature is not
+     * checked on the protocol loop. It may be lost.
+     */
+    void receive(Message.ClientRequest message);
   }
 
   /** The replica. */
@@ -71,8 +79,14 @@ public final class ContactServer {
   private final Passes passes;
   private final CarriedCalls carried;
   private final Gatherings gatherings;
-  private final Outboxes<Call> toLeader;
+  private final ContactRule rule;
+
+  /** Calls that leave at the end of the turn. */
+  private final Outboxes<Call> toPeers;
+
+  /** Calls that leave just before the proposal. */
   private final Outboxes<Call> toFollowers;
+
   private final Outboxes<Receipt> toContacts;
   private long periodEnds = Long.MIN_VALUE;
 
@@ -90,10 +104,11 @@ public final class ContactServer {
     this.self = self;
     this.core = core;
     this.demand = demand;
+    this.rule = rule;
     passes = new Passes(secrets);
     carried = new CarriedCalls(passes, core, rule);
     gatherings = new Gatherings(self);
-    toLeader = new Outboxes<>((peer, calls) -> peers.accept(peer, new Calls(calls)));
+    toPeers = new Outboxes<>((peer, calls) -> peers.accept(peer, new Calls(calls)));
     toFollowers = new Outboxes<>((peer, calls) -> peers.accept(peer, new Calls(calls)));
     toContacts = new Outboxes<>((peer, receipts) -> peers.accept(peer, new Receipts(receipts)));
   }
@@ -130,17 +145,32 @@ public final class ContactServer {
     Payload payload = call.payload();
     int leader = pass.offered;
     if (leader == ContactFrame.WITHDRAWN
-        || call.next().replica() != leader
+        || !fitsView(payload)
+        || (!payload.isRead() && call.next().replica() != leader)
         || !payload.message().request().client().equals(pass.channel.client())
         || !gatherings.begin(pass, payload, core.quorums(), core.now())) {
       return false;
     }
-    if (leader == self) {
+    if (payload.isRead()) {
+      handOut(call.payload(), call.stamps(), toPeers);
+      call.stamps().stream()
+          .filter(stamp -> stamp.replica() == self)
+          .findFirst()
+          .ifPresent(own -> carried.take(new Call(payload, List.of(own)), false, core.now()));
+    } else if (leader == self) {
       lead(call);
     } else {
-      toLeader.add(leader, call);
+      toPeers.add(leader, call);
     }
     return true;
+  }
+
+  /** Members of an earlier release could not decode any other call that this replica passes on. */
+  private boolean fitsView(Payload payload) {
+    View view = core.quorums().view();
+    return payload.isRead()
+        ? GroupRule.MORE_THROUGH_CONTACTS.holdsIn(view)
+        : view.requestsAreSigned() || payload.message().request().signature().length() == 0;
   }
 
   /** A frame of another replica. */
@@ -148,11 +178,18 @@ public final class ContactServer {
     if (frame instanceof Receipts receipts) {
       receipts.receipts().forEach(receipt -> gatherings.onReceipt(peer, receipt));
     } else if (frame instanceof Calls calls && core.quorums().contains(peer)) {
-      if (core.leader() == self) {
-        calls.calls().forEach(this::lead);
-      } else if (core.leader() == peer) {
-        calls.calls().forEach(call -> carried.take(call, false, core.now()));
-      }
+      calls.calls().forEach(call -> onCall(peer, call));
+    }
+  }
+
+  private void onCall(int peer, Call call) {
+    Payload payload = call.payload();
+    if (!fitsView(payload)) {
+      core.count(Event.DROPPED);
+    } else if (peer == (payload.isRead() ? payload.contact() : core.leader())) {
+      carried.take(call, false, core.now());
+    } else if (!payload.isRead() && core.leader() == self) {
+      lead(call);
     }
   }
 
@@ -161,16 +198,22 @@ public final class ContactServer {
    * a call from all replicas, but not from some.
    */
   private void lead(Call call) {
-    if (!carried.take(call, true, core.now())) {
-      return;
+    if (carried.take(call, true, core.now())) {
+      // Followers check a signature while the leader does.
+      boolean isSigned = core.quorums().view().requestsAreSigned();
+      handOut(call.payload(), call.followers(), isSigned ? toPeers : toFollowers);
     }
+  }
+
+  /** Gives each other member the call with its first stamp. */
+  private void handOut(Payload payload, List<Stamp> stamps, Outboxes<Call> outboxes) {
     QuorumSystem quorums = core.quorums();
     long served = quorums.bit(self);
-    for (Stamp stamp : call.followers()) {
+    for (Stamp stamp : stamps) {
       long member = quorums.bit(stamp.replica());
       if ((member & ~served) != 0) {
         served |= member;
-        toFollowers.add(stamp.replica(), new Call(call.payload(), List.of(stamp)));
+        outboxes.add(stamp.replica(), new Call(payload, List.of(stamp)));
       }
     }
   }
@@ -207,15 +250,16 @@ public final class ContactServer {
     } else if (!core.quorums().contains(route.contact())) {
       return false;
     }
+    byte[] covered = PassKey.covered(reply, route.counter(), route.isRead(), rule);
     toContacts.add(
         route.contact(),
-        new Receipt(reply.requestDigest(), route.pass().key.forReply(PassKey.covered(reply))));
+        new Receipt(reply.requestDigest(), route.pass().key.forReply(covered, route.isRead())));
     return true;
   }
 
   /** The end of a turn, before its frames and messages leave. */
   public void endTurn() {
-    toLeader.flush();
+    toPeers.flush();
     toContacts.flush();
     demand.endTurn();
     long now = core.now();

@@ -24,6 +24,9 @@ final class Pass {
   /** The highest counter of a call that was taken. */
   long taken;
 
+  /** The same for reads, which can overtake a command that comes by way of the leader. */
+  long takenRead;
+
   /** The highest counter that the client has recalled. */
   long recalled;
 

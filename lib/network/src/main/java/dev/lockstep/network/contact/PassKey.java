@@ -33,6 +33,7 @@ public final class PassKey {
   private static final byte FOLLOWER = 0;
   private static final byte LEADER = 1;
   private static final byte REPLY = 2;
+  private static final byte READ_REPLY = 3;
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -53,7 +54,7 @@ public final class PassKey {
     return new Digest(RANDOM.nextLong(), RANDOM.nextLong(), RANDOM.nextLong(), RANDOM.nextLong());
   }
 
-  /** The client's tag for a follower. */
+  /** The client's tag for a follower, and of a read for every member. */
   public Tag forFollower(Payload payload) {
     return tag(FOLLOWER, payload.bytes().array());
   }
@@ -67,14 +68,17 @@ public final class PassKey {
 
   /**
    * What a replica's tag covers of its reply: all but the result, whose digest stands in for it.
+   * For a read it covers the counter too, so that no earlier answer can stand in for it.
    */
-  static byte[] covered(Message.Reply reply) {
-    return Codec.encode(reply.asDigest());
+  static byte[] covered(Message.Reply reply, long counter, boolean isRead, ContactRule rule) {
+    return isRead
+        ? new Encoder().i64(counter).raw(Codec.encode(rule.coveredOfRead(reply))).toByteArray()
+        : Codec.encode(reply.asDigest());
   }
 
   /** A replica's tag for the client. */
-  Tag forReply(byte[] covered) {
-    return tag(REPLY, covered);
+  Tag forReply(byte[] covered, boolean isRead) {
+    return tag(isRead ? READ_REPLY : REPLY, covered);
   }
 
   private Tag tag(byte kind, byte[] bytes) {

@@ -15,6 +15,7 @@ import dev.lockstep.network.contact.ContactFrame.Stamp;
 import dev.lockstep.network.contact.ContactFrame.Witness;
 import dev.lockstep.network.contact.PassKey.Tag;
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
@@ -58,6 +59,7 @@ class ContactCodecTest {
             new Offer(2, 3, DIGEST),
             longest,
             new Calls(List.of(longest, call(Request.Kind.ORDERED, 0, 1))),
+            call(Request.Kind.UNORDERED, 1, 4),
             new Receipts(List.of(RECEIPT)),
             answer(ContactFrame.MOST_BYTES, ContactFrame.MOST_MEMBERS),
             new Recall(4))) {
@@ -72,14 +74,14 @@ class ContactCodecTest {
   }
 
   @Test
-  void whatIsTooLongTooManyOrNoOrderedRequestIsRefused() {
+  void whatIsTooLongTooManyOrNoCallIsRefused() {
     Call small = call(Request.Kind.ORDERED, 0, 1);
     assertThat(
             List.of(
                 call(Request.Kind.ORDERED, ContactFrame.MOST_BYTES + 1, 1),
                 call(Request.Kind.ORDERED, 0, ContactFrame.MOST_MEMBERS + 1),
                 call(Request.Kind.ORDERED, 0, 0),
-                call(Request.Kind.UNORDERED, 0, 1),
+                call(Request.Kind.CLOSE, 0, 1),
                 new Calls(Collections.nCopies(ContactFrame.MOST_ENTRIES + 1, small)),
                 new Receipts(Collections.nCopies(ContactFrame.MOST_ENTRIES + 1, RECEIPT)),
                 answer(ContactFrame.MOST_BYTES + 1, 1),
@@ -93,6 +95,8 @@ class ContactCodecTest {
     int room = NetworkLimits.forClients(limits).inboundFrameBytes() - limits.requestBytes();
     assertThat(ContactCodec.encode(call(Request.Kind.ORDERED, 0, ContactFrame.MOST_MEMBERS)))
         .hasSizeLessThanOrEqualTo(room);
+    assertThat(ContactCodec.encode(call(Request.Kind.ORDERED, 0, ContactFrame.MOST_SIGNED_MEMBERS)))
+        .hasSizeLessThanOrEqualTo(room - CodecLimits.DEFAULTS.signatureBytes());
     assertThat(ContactCodec.encode(answer(0, ContactFrame.MOST_MEMBERS)))
         .hasSizeLessThanOrEqualTo(room);
   }
@@ -105,7 +109,7 @@ class ContactCodecTest {
     List<Stamp> followers = List.of(new Stamp(1, 3, key.forFollower(payload)));
     Stamp leader = new Stamp(0, 3, key.forLeader(payload, followers));
     Message.Reply reply = answer(1, 0).reply();
-    Tag ofReply = key.forReply(PassKey.covered(reply));
+    Tag ofReply = key.forReply(PassKey.covered(reply, 1, false, ContactRule.STANDARD), false);
     StringBuilder all = new StringBuilder();
     for (ContactFrame frame :
         List.of(

@@ -21,6 +21,7 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +48,7 @@ class ContactServerTest implements ContactServer.Core {
   private final List<ContactFrame> toAlice = new ArrayList<>();
   private final List<Map.Entry<Integer, ContactFrame>> toPeers = new ArrayList<>();
   private final List<Long> taken = new ArrayList<>();
+  private final List<Long> toCheck = new ArrayList<>();
   private final ContactServer.Channel alice =
       new ContactServer.Channel() {
         @Override
@@ -57,6 +59,11 @@ class ContactServerTest implements ContactServer.Core {
         @Override
         public void send(ContactFrame frame) {
           toAlice.add(frame);
+        }
+
+        @Override
+        public void receive(Message.ClientRequest message) {
+          toCheck.add(message.request().sequence());
         }
       };
   private final ContactServer server =
@@ -69,6 +76,7 @@ class ContactServerTest implements ContactServer.Core {
           ContactRule.STANDARD);
 
   private Consumer<Request> onTaken = request -> {};
+  private QuorumSystem quorums = QUORUMS;
   private long now;
   private int leader;
   private Offer offer;
@@ -176,6 +184,64 @@ class ContactServerTest implements ContactServer.Core {
     from(OTHER, forFollower(4));
     from(1, forFollower(5));
     assertThat(taken).containsExactly(2L, 5L);
+  }
+
+  private void useNewestRules(View.RequestAuthentication authentication) {
+    View view =
+        View.genesis(
+            View.Mode.BYZANTINE, 1, List.of(1, 1, 1, 1), 1, Limits.defaults(authentication));
+    quorums = new QuorumSystem(view.withRulesVersion(RulesVersion.NEWEST), QuorumRule.STANDARD);
+  }
+
+  private Call read(long number, int contact, Integer... others) {
+    Request request =
+        new Request(Request.Kind.UNORDERED, ALICE, 1, number, Bytes.EMPTY, Bytes.EMPTY);
+    Payload payload = Payload.of(number, contact, new Message.ClientRequest(request, contact));
+    List<Stamp> stamps = new ArrayList<>();
+    List.of(others).forEach(other -> stamps.add(new Stamp(other, 1, ANY)));
+    stamps.add(new Stamp(0, offer.pass(), new PassKey(offer.secret()).forFollower(payload)));
+    return new Call(payload, stamps);
+  }
+
+  @Test
+  void aReadComesFromItsContactAndMayOvertakeACommand() {
+    useNewestRules(View.RequestAuthentication.VOUCHED);
+    leader = 1;
+    from(3, read(5, OTHER));
+    from(OTHER, read(5, OTHER));
+    from(OTHER, read(4, OTHER));
+    from(1, forFollower(3));
+
+    assertThat(taken).containsExactly(5L, 3L);
+  }
+
+  @Test
+  void aContactPassesOnNothingThatAnEarlierReleaseCouldNotDecode() {
+    Request signed =
+        new Request(Request.Kind.ORDERED, ALICE, 1, 1, Bytes.EMPTY, new Bytes(new byte[400]));
+    server.onFrame(alice, forLeader(Payload.of(1, 0, new Message.ClientRequest(signed, 0)), 1));
+    server.onFrame(alice, read(2, 0, 1, 2, 3));
+    server.beforeBroadcast();
+    server.endTurn();
+    assertThat(toPeers).isEmpty();
+
+    useNewestRules(View.RequestAuthentication.VOUCHED);
+    server.onFrame(alice, read(3, 0, 1, 2, 3));
+    server.endTurn();
+    assertThat(toPeers).extracting(Map.Entry::getKey).containsExactly(1, 2, 3);
+    assertThat(taken).containsExactly(3L);
+  }
+
+  @Test
+  void signedCallsAreCheckedElsewhereAndOnlyAFewAtATime() {
+    useNewestRules(View.RequestAuthentication.SIGNED);
+    leader = 1;
+    for (int number = 1; number <= 100; number++) {
+      from(1, forFollower(number));
+    }
+
+    assertThat(taken).isEmpty();
+    assertThat(toCheck).hasSize(CarriedCalls.MOST_OPEN);
   }
 
   @Test
@@ -293,7 +359,7 @@ class ContactServerTest implements ContactServer.Core {
 
   @Override
   public QuorumSystem quorums() {
-    return QUORUMS;
+    return quorums;
   }
 
   @Override

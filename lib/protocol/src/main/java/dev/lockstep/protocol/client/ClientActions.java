@@ -35,7 +35,7 @@ public interface ClientActions {
   void send(int replica, Message.ClientRequest message);
 
   /**
-   * The client's only request under way, an ordered one, is about to go to all members for the
+   * The client's only request under way, a command or a read, is about to go to all members for the
    * first time. Returns true if the host gets it there by itself (RULES 61). It may change its mind
    * with {@link Client#sendToAll}.
    */

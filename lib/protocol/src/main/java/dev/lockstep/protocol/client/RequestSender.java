@@ -8,6 +8,7 @@ import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.rules.ProgressRule;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
@@ -397,13 +398,23 @@ final class RequestSender {
       actions.send(view.members().get(pending.alone).replica(), message);
       return;
     }
-    boolean isPlain = pending.kind == Request.Kind.ORDERED && !pending.isCustom();
-    if (isPlain && !pending.resent && underWay.size() == 1 && actions.sendThroughContact(message)) {
+    if (suitsContact(pending) && actions.sendThroughContact(message)) {
       return;
     }
     for (View.Member member : view.members()) {
       actions.send(member.replica(), message);
     }
+  }
+
+  private boolean suitsContact(Pending pending) {
+    boolean isRead =
+        pending.kind == Request.Kind.UNORDERED
+            && !pending.takesLease
+            && GroupRule.MORE_THROUGH_CONTACTS.holdsIn(view);
+    return (isRead || pending.kind == Request.Kind.ORDERED)
+        && !pending.isCustom()
+        && !pending.resent
+        && underWay.size() == 1;
   }
 
   /** Sends it to all members now, and leaves its timers alone. */

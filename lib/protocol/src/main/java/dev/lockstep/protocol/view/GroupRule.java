@@ -55,7 +55,10 @@ public enum GroupRule {
   IDLE_SESSIONS_GIVE_WAY(5),
 
   /** The WRITEs of all members decide an instance, and its ACCEPTs can follow later. */
-  FAST_PATH(5);
+  FAST_PATH(5),
+
+  /** Reads and signed requests go through contacts too. */
+  MORE_THROUGH_CONTACTS(5);
 
   private final int since;
 

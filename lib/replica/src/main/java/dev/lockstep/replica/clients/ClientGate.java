@@ -76,7 +76,8 @@ public final class ClientGate implements ClientListener.Handler {
   public void onConnected(ClientConnection connection) {
     ClientLane lane =
         lanes.computeIfAbsent(
-            connection.loop(), loop -> new ClientLane(loop, handover, counters, System::nanoTime));
+            connection.loop(),
+            loop -> new ClientLane(loop, handover, counters, System::nanoTime, this::onMessage));
     connection.attach(lane);
     lane.add(connection);
     protocol.execute(() -> routes.add(connection, lane));

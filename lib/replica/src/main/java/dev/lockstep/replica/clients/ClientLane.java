@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -83,6 +84,7 @@ public final class ClientLane {
   private final Map<ClientConnection, Long> questionsPaidAt = new HashMap<>();
 
   private final LongSupplier clock;
+  private final BiConsumer<ClientConnection, byte[]> intake;
   private final AtomicLong queuedBytes = new AtomicLong();
 
   /** What was brought in this turn. */
@@ -98,9 +100,14 @@ public final class ClientLane {
 
   /**
    * @param clock in nanoseconds
+   * @param intake judges a message of a connection
    */
   public ClientLane(
-      EventLoop loop, RequestHandover handover, ReplicaCounters counters, LongSupplier clock) {
+      EventLoop loop,
+      RequestHandover handover,
+      ReplicaCounters counters,
+      LongSupplier clock,
+      BiConsumer<ClientConnection, byte[]> intake) {
     this.loop = loop;
     isProtocolLoop = handover.isTo(loop);
     this.handover = handover;
@@ -108,6 +115,7 @@ public final class ClientLane {
     penalties = new Penalties<>(clock);
     longRequests = new LongRequests(loop, handover, counters, this::review, clock);
     this.clock = clock;
+    this.intake = intake;
   }
 
   public void add(ClientConnection connection) {
@@ -177,6 +185,15 @@ public final class ClientLane {
             && !penalties.isHeld(connection)
             && !unreadable.contains(connection)
             && !longRequests.isWaiting(connection));
+  }
+
+  /** A request of the connection has come through a contact. Any thread. */
+  void receive(ClientConnection connection, Message.ClientRequest message) {
+    loop.execute(() -> {
+      if (connections.contains(connection)) {
+        intake.accept(connection, Codec.encode(message));
+      }
+    });
   }
 
   /** Takes a request; it goes over at the end of the turn. */

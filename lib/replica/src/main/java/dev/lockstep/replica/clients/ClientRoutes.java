@@ -49,6 +49,13 @@ public final class ClientRoutes {
       }
     }
 
+    @Override
+    public void receive(Message.ClientRequest message) {
+      if (lane != null) {
+        lane.receive(connection, message);
+      }
+    }
+
     private void add(Message.ToClient messageOrNull, byte[] frameOrNull) {
       List<Outgoing> waiting =
           lane == null ? held : replies.computeIfAbsent(lane, any -> new ArrayList<>(32));

@@ -5,6 +5,7 @@ import dev.lockstep.network.contact.ContactServer;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.replica.Replica;
+import dev.lockstep.protocol.view.GroupRule;
 import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
@@ -56,9 +57,9 @@ public final class ContactCore implements ContactServer.Core {
   }
 
   /**
-   * Signatures and the service's verifier are checked on the clients' loops, which a carried call
-   * does not pass. Early replies would wait for the contact's quorum, and a leader that is watched
-   * could delay a call before anybody else has seen it.
+   * The service's verifier runs on the clients' loops, which a carried call passes only if it is
+   * signed. Early replies would wait for the contact's quorum, and a leader that is watched could
+   * delay a call before anybody else has seen it.
    */
   @Override
   public boolean suitsContacts() {
@@ -67,8 +68,10 @@ public final class ContactCore implements ContactServer.Core {
     Policy policy = view.limits().policy();
     return core != null
         && !hasVerifier
-        && !view.requestsAreSigned()
-        && view.size() <= ContactFrame.MOST_MEMBERS
+        && (view.requestsAreSigned()
+            ? GroupRule.MORE_THROUGH_CONTACTS.holdsIn(view)
+                && view.size() <= ContactFrame.MOST_SIGNED_MEMBERS
+            : view.size() <= ContactFrame.MOST_MEMBERS)
         && policy.replies() == Policy.Replies.QUORUM
         && !policy.deposesSlowLeader()
         && protocol.status().isSynced()

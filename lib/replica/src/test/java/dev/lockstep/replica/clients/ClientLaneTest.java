@@ -60,7 +60,8 @@ class ClientLaneTest {
                 }
               }),
           new ReplicaCounters(0),
-          () -> now);
+          () -> now,
+          (_, _) -> {});
   private final FakeConnection alice = connect(ALICE);
   private final FakeConnection bob = connect(BOB);
 

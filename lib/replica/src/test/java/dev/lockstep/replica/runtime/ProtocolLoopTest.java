@@ -242,7 +242,8 @@ class ProtocolLoopTest {
             Runnable::run,
             counters);
     RequestHandover handover = new RequestHandover(turns.loop(), protocol::onRequests);
-    ClientLane lane = new ClientLane(turns.loop(), handover, counters, System::nanoTime);
+    ClientLane lane =
+        new ClientLane(turns.loop(), handover, counters, System::nanoTime, (_, _) -> {});
     alice.attach(lane);
     lane.add(alice);
     routes.add(alice, lane);

@@ -5,8 +5,10 @@ import dev.lockstep.network.contact.ContactServer;
 import dev.lockstep.network.contact.Demand;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.replica.assembly.ReplicaAssembly;
+import dev.lockstep.simulator.Sighting;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -36,9 +38,15 @@ final class SimContacts {
         out.accept(endpoint, frame);
       }
     }
+
+    @Override
+    public void receive(Message.ClientRequest message) {
+      process.receiveFromClient(client(), message);
+    }
   }
 
   private final World world;
+  private final ReplicaProcess process;
   private final ReplicaAssembly assembly;
   private final BiConsumer<Integer, ContactFrame> out;
   private final ContactServer server;
@@ -48,14 +56,19 @@ final class SimContacts {
    * @param out sends to an endpoint
    */
   SimContacts(
-      World world, int id, ReplicaAssembly assembly, BiConsumer<Integer, ContactFrame> out) {
+      World world,
+      int id,
+      ReplicaProcess process,
+      ReplicaAssembly assembly,
+      BiConsumer<Integer, ContactFrame> out) {
     this.world = world;
+    this.process = process;
     this.assembly = assembly;
     this.out = out;
     server =
         new ContactServer(
             id,
-            new Counted(world, assembly.forContacts(false)),
+            new Counted(world, id, process, assembly.forContacts(false)),
             out,
             () -> world.crypto().secretDigest(world.hardware().nextLong()),
             // A run has too few clients for a crowd, so any reply makes a replica busy.
@@ -92,8 +105,9 @@ final class SimContacts {
     server.onConnected(fresh);
   }
 
-  /** Counts among the figures of the run. */
-  private record Counted(World world, ContactServer.Core real) implements ContactServer.Core {
+  /** Counts among the figures of the run, and shows reads to the checkers. */
+  private record Counted(World world, int id, ReplicaProcess process, ContactServer.Core real)
+      implements ContactServer.Core {
     @Override
     public void count(ContactServer.Event event) {
       world.figures().happened("contact-" + event.name().toLowerCase(Locale.ROOT));
@@ -121,6 +135,10 @@ final class SimContacts {
 
     @Override
     public void take(ClientId client, Message.ClientRequest message) {
+      if (message.request().kind() == Request.Kind.UNORDERED) {
+        process.saw(new Sighting.ReadArrived(id, message.request().digest()));
+        world.figures().happened("contact-read");
+      }
       real.take(client, message);
     }
   }

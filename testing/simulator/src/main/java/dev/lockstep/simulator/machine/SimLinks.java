@@ -46,7 +46,7 @@ final class SimLinks implements Links {
   }
 
   void serveContacts(ReplicaAssembly assembly) {
-    contacts = new SimContacts(world, id, assembly, this::sendForContacts);
+    contacts = new SimContacts(world, id, process, assembly, this::sendForContacts);
   }
 
   private void sendForContacts(int to, ContactFrame frame) {

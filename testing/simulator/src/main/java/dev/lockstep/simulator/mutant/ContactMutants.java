@@ -7,6 +7,8 @@ import static dev.lockstep.simulator.mutant.Mutants.stalls;
 import dev.lockstep.network.contact.ContactFrame.Stamp;
 import dev.lockstep.network.contact.ContactRule;
 import dev.lockstep.network.contact.PassKey.Tag;
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.message.Message;
 import dev.lockstep.simulator.adversary.follower.FaultyContact;
 import dev.lockstep.simulator.machine.Flaw;
 import dev.lockstep.simulator.plan.Restrictions;
@@ -42,6 +44,24 @@ final class ContactMutants {
                       @Override
                       public boolean isFromReplica(Tag expected, Tag given) {
                         return true;
+                      }
+                    }))
+            .huntedIn(HUNT),
+        breaks("read-result-not-covered", "the tags of a read's answer leave out its result")
+            .at(
+                with(
+                    new ContactRule() {
+                      @Override
+                      public Message.Reply coveredOfRead(Message.Reply reply) {
+                        return new Message.Reply(
+                            reply.view(),
+                            0,
+                            0,
+                            reply.requestDigest(),
+                            reply.outcome(),
+                            Digest.ZERO,
+                            null,
+                            0);
                       }
                     }))
             .huntedIn(HUNT),

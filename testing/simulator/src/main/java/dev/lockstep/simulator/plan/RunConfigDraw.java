@@ -220,7 +220,8 @@ public final class RunConfigDraw {
     boolean weighted = chance(random, restrictions.geo() ? 70 : WEIGHTED_PERCENT);
     boolean wheat = chance(random, 60);
     int windowDrawn = chance(random, WINDOW_ONE_PERCENT) ? 1 : between(random, 2, 8);
-    boolean unsigned = chance(random, UNSIGNED_PERCENT) || restrictions.contacts();
+    boolean unsigned =
+        chance(random, UNSIGNED_PERCENT) || (restrictions.contacts() && seed % 3 != 0);
     Mode mode =
         restrictions.mode() != null
             ? restrictions.mode()

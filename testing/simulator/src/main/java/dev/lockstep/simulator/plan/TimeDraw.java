@@ -28,7 +28,7 @@ final class TimeDraw {
   }
 
   private static boolean drawsFastPath(RunConfig usual) {
-    return usual.view().byzantine()
+    return (usual.view().byzantine() || usual.origin().contacts())
         && (Fault.LOST_WRITES.label().equals(usual.origin().fault())
             || RunConfigDraw.stream(usual.seed(), "fast path").nextInt(100) < FAST_PATH_PERCENT);
   }

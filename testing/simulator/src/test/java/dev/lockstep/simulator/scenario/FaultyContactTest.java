@@ -8,6 +8,8 @@ import dev.lockstep.histories.KvOperation;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.view.Policy;
+import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.simulator.Violation;
 import dev.lockstep.simulator.adversary.follower.FaultyContact;
 import dev.lockstep.simulator.adversary.follower.FaultyContact.Trick;
 import dev.lockstep.simulator.machine.Variant;
@@ -17,6 +19,7 @@ import dev.lockstep.simulator.script.ScriptedClient;
 import dev.lockstep.simulator.script.SimCluster;
 import dev.lockstep.simulator.script.SimClusterBuilder;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +93,75 @@ class FaultyContactTest {
       clients(cluster).forEach(client -> assertThatNoMessageIsDirect(cluster, client));
       cluster.finish();
     }
+  }
+
+  @Test
+  void signedRequestsAreCarriedUnderTheNewestRules() {
+    SimCluster cluster =
+        SimCluster.withReplicas(4).withContacts().rules(RulesVersion.NEWEST).start();
+    List<ScriptedClient> clients = clients(cluster);
+    long since = cluster.now();
+
+    clients.forEach(
+        client -> assertThat(LongStream.of(times(cluster, client))).allMatch(time -> time < QUICK));
+
+    assertThat(cluster.sent(each -> each.at() >= since && each.is(Message.ClientRequest.class)))
+        .isEmpty();
+    cluster.finish();
+  }
+
+  private static long read(SimCluster cluster, ScriptedClient client) {
+    Call read = client.read(1);
+    cluster.runUntil(read::hasResult);
+    return read.result();
+  }
+
+  @Test
+  void readsAreCarriedUnderTheNewestRulesOnly() {
+    for (int rules : List.of(RulesVersion.FOURTH, RulesVersion.NEWEST)) {
+      SimCluster cluster = group().rules(rules).start();
+      ScriptedClient bob = clients(cluster).get(1);
+      read(cluster, bob);
+      cluster.runFor(QUICK);
+      long before = directMessages(cluster);
+
+      IntStream.range(0, CALLS).forEach(_ -> read(cluster, bob));
+
+      assertThat(directMessages(cluster) == before).isEqualTo(rules == RulesVersion.NEWEST);
+      cluster.finish();
+    }
+  }
+
+  /** Bob's contact plays the trick, while he reads each value that Alice has just written. */
+  private static void readAfterWrites(Trick trick, Variant variant) {
+    SimCluster cluster =
+        group()
+            .rules(RulesVersion.NEWEST)
+            .variant(variant)
+            .behaves(1, new FaultyContact(trick))
+            .start();
+    List<ScriptedClient> clients = clients(cluster);
+    for (int value = 1; value <= CALLS; value++) {
+      cluster.runUntil(clients.get(0).submit(KvOperation.put(1, value))::hasResult);
+      long began = cluster.now();
+      assertThat(read(cluster, clients.get(1))).isEqualTo(value);
+      assertThat(cluster.now() - began).isLessThan(RETRANSMISSION / 2);
+    }
+    assertThat(cluster.happened("contact-read")).isPositive();
+    cluster.finish();
+  }
+
+  @ParameterizedTest
+  @EnumSource(Trick.class)
+  void aReadSeesTheLastWriteWhateverItsContactDoes(Trick trick) {
+    readAfterWrites(trick, Variant.standard());
+  }
+
+  @Test
+  void aContactCouldForgeAReadIfTheTagsLeftOutItsResult() {
+    assertThatThrownBy(
+            () -> readAfterWrites(Trick.ALTER_RESULT, Broken.mutant("read-result-not-covered")))
+        .isInstanceOfAny(AssertionError.class, Violation.class);
   }
 
   @Test

@@ -16,7 +16,10 @@ import dev.lockstep.simulator.adversary.AdversaryContext;
 import dev.lockstep.simulator.adversary.Behaviour;
 import dev.lockstep.simulator.adversary.FrameSink;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -40,10 +43,13 @@ public final class FaultyContact extends Behaviour {
     /** Leaves the leader's stamp as it is, and spoils those for the followers. */
     SPOIL_STAMPS,
     /** Gives each follower its part of the call, and the leader nothing. */
-    BYPASS_LEADER
+    BYPASS_LEADER,
+    /** Answers with the result and the tags of the client's answer before. */
+    REUSE_ANSWER
   }
 
   private final List<Trick> tricks;
+  private final Map<Integer, Answer> lastAnswers = new HashMap<>();
 
   /**
    * One that draws from all tricks. Clients give it few chances, so every other one is a forgery.
@@ -76,10 +82,12 @@ public final class FaultyContact extends Behaviour {
         default -> out.send(0, to, frame);
       }
     } else if (frame instanceof Answer answer) {
+      Answer earlier = Objects.requireNonNullElse(lastAnswers.put(to, answer), answer);
       switch (trick) {
         case DROP_ANSWERS, DELAY_CALLS -> {}
         case DELAY_ANSWERS -> out.send(delay, to, frame);
         case REPEAT -> repeat(delay, to, frame, out);
+        case REUSE_ANSWER -> out.send(0, to, withResultOf(earlier, answer.reply()));
         case ALTER_RESULT -> out.send(0, to, withOtherResult(answer));
         default -> out.send(0, to, frame);
       }
@@ -147,5 +155,19 @@ public final class FaultyContact extends Behaviour {
             lie,
             real.instance()),
         answer.witnesses());
+  }
+
+  private static Answer withResultOf(Answer earlier, Message.Reply real) {
+    return new Answer(
+        new Message.Reply(
+            real.view(),
+            real.session(),
+            real.sequence(),
+            real.requestDigest(),
+            real.outcome(),
+            earlier.reply().resultDigest(),
+            earlier.reply().result(),
+            real.instance()),
+        earlier.witnesses());
   }
 }
