@@ -187,7 +187,7 @@ class ProtocolLoopTest {
                 } else if (method.getName().equals("flush")) {
                   routes.flush();
                 }
-                return null;
+                return method.getReturnType() == boolean.class ? false : null;
               });
 
   private final WithholdingLog log = new WithholdingLog();

@@ -97,7 +97,7 @@ public final class Window {
 
   /** Those above the {@linkplain #lastApplied last applied} instance. */
   public Collection<Slot> unapplied() {
-    return lastApplied() == log.last() ? slots() : slots.tailMap(lastApplied(), false).values();
+    return slots.tailMap(lastApplied(), false).values();
   }
 
   /** All that is held, as a copy. */
