@@ -96,7 +96,7 @@ final class LostWrites {
       rounds.put(
           regency,
           new Round(
-              missesSome ? random.nextLong() & random.nextLong() : -1, oneOrNone(), oneOrNone()));
+              missesSome ? aQuarter() : -1, oneOrNone(), oneOrNone()));
     }
     for (int i = 0; i < READS; i++) {
       ClientNode reader = clients.get(random.nextInt(clients.size()));
@@ -104,6 +104,12 @@ final class LostWrites {
     }
     world.figures().happened("lost-writes");
     world.trace("world", "STRIKES lost-writes at instance " + instance);
+  }
+
+  /** A bit mask in which each replica is with a chance of one in four. */
+  private long aQuarter() {
+    long half = random.nextLong();
+    return half & random.nextLong();
   }
 
   private int oneOrNone() {

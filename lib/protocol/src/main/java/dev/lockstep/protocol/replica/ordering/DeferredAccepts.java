@@ -128,7 +128,7 @@ public final class DeferredAccepts implements RegencyListener, DeliveryListener 
         self);
   }
 
-  /** When {@link #onTime} has something to send. */
+  /** When {@link #endTurn} has something to send. */
   public long nextDeadline() {
     return fast.deferred().isEmpty() ? Timers.NEVER : Math.min(missedAt(), overdueAt());
   }
@@ -145,8 +145,14 @@ public final class DeferredAccepts implements RegencyListener, DeliveryListener 
         : Timers.NEVER;
   }
 
-  /** To be called when {@link #nextDeadline} is reached. */
-  public void onTime() {
+  /**
+   * Sends what is due. To be called at the end of a turn: if this replica was late itself, the
+   * missing WRITE is among that turn's messages.
+   */
+  public void endTurn() {
+ if (nextDeadline() > clock.now()) {
+ return;
+ }
     if (missedAt() <= clock.now()) {
       out.count(Event.FAST_PATH_MISSED);
       sendAll();

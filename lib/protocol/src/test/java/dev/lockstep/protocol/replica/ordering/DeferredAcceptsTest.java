@@ -66,7 +66,7 @@ class DeferredAcceptsTest {
     assertThat(accepts.nextDeadline()).isEqualTo(FastPath.LONGEST_WAIT);
 
     facts.at(accepts.nextDeadline());
-    accepts.onTime();
+    accepts.endTurn();
     assertThat(facts.fast.deferred()).isEmpty();
     assertThat(facts.fast.pausedUpTo()).isZero();
   }
@@ -78,7 +78,7 @@ class DeferredAcceptsTest {
     assertThat(accepts.nextDeadline()).isCloseTo(ROUND, Offset.offset(20L));
 
     facts.at(accepts.nextDeadline());
-    accepts.onTime();
+    accepts.endTurn();
 
     assertThat(facts.fast.deferred()).isEmpty();
     assertThat(facts.fast.pausedUpTo()).isEqualTo(FastPath.PERIOD);
