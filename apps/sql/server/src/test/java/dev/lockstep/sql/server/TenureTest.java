@@ -123,12 +123,16 @@ class TenureTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "DEFAULT VALUES",
-        "DEFAULT VALUES ON CONFLICT DO NOTHING",
-        "SELECT FROM generate_series(1, 1)"
+        "INSERT INTO t DEFAULT VALUES",
+        "INSERT INTO t DEFAULT VALUES ON CONFLICT DO NOTHING",
+        "INSERT INTO t SELECT FROM generate_series(1, 1)",
+        "WITH i AS (INSERT INTO t DEFAULT VALUES ON CONFLICT DO NOTHING) SELECT 1",
+        "SELECT add()"
       })
-  void aValueIsNotWrittenToATableThatWasLockedSinceItWasDrawn(String rows) throws Exception {
+  void aValueIsNotWrittenToATableThatWasLockedSinceItWasDrawn(String insert) throws Exception {
     replica.define("CREATE TABLE t (id serial PRIMARY KEY)");
+    replica.define(
+        "CREATE FUNCTION add() RETURNS void LANGUAGE sql AS 'INSERT INTO t DEFAULT VALUES ON CONFLICT DO NOTHING'");
     replica.alter("INSERT INTO t VALUES (1)");
     AtomicBoolean isFirst = new AtomicBoolean(true);
     LoneCommittee overtaken =
@@ -142,7 +146,7 @@ class TenureTest {
               return reply;
             });
 
-    overtaken.run("INSERT INTO t " + rows);
+    overtaken.run(insert);
 
     assertThat(replica.read("SELECT max(id) FROM t")).isEqualTo("[[2]]");
   }

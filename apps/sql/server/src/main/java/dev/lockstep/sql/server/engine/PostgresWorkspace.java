@@ -468,18 +468,24 @@ public final class PostgresWorkspace {
         transaction.execute(sql, values, 0, SqlStatement.Keys.NONE).rowsOrNull().rows().getFirst();
     useFixedSettings();
     entered = null;
-    Set<String> written = new TreeSet<>();
-    PostgresCatalog.each(
-        connection.jdbc(),
-        TABLES + " AND l.mode = 'RowExclusiveLock'",
-        each -> written.add(DatabaseSchema.name(each.getString(1), each.getString(2))));
-    // An older snapshot may have other names, and then its statement fails.
-    written.retainAll(control.layout().tables().keySet());
+    Set<String> written = lockedAsWriter();
 
     return new Sum(
         Long.parseLong((String) row[0]),
         new PostgresTransactionControl.Recording(
             new BigInteger((String) row[1]).longValue(), new RowChanges(), written, false));
+  }
+
+  /** The tables that its statements have set out to write, also if no row came of it. */
+  public Set<String> lockedAsWriter() throws SQLException {
+    Set<String> tables = new TreeSet<>();
+    PostgresCatalog.each(
+        connection.jdbc(),
+        TABLES + " AND l.mode = 'RowExclusiveLock'",
+        each -> tables.add(DatabaseSchema.name(each.getString(1), each.getString(2))));
+    // An older snapshot may have other names, and then its statement fails.
+    tables.retainAll(control.layout().tables().keySet());
+    return tables;
   }
 
   private void leave(long used, String path) throws SQLException {

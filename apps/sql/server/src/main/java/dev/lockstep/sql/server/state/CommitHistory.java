@@ -77,6 +77,10 @@ public final class CommitHistory {
     return tables.stream().anyMatch(table -> closed.getOrDefault(table, 0L) > position);
   }
 
+  public synchronized boolean wasAnyClosedSince(long position) {
+    return closed.values().stream().anyMatch(each -> each > position);
+  }
+
   public synchronized void addDefinition(long version) {
     redefined = version;
   }

@@ -10,7 +10,6 @@ import dev.lockstep.sql.message.SessionMessage.Turn;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
-import dev.lockstep.sql.server.determinism.Analysis;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.Trait;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
@@ -29,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -230,13 +230,18 @@ final class StatementSequences {
       Set<String> tables)
       throws SQLException {
     written.addAll(tables);
-    // A stale key that meets ON CONFLICT DO NOTHING writes no row.
-    step.analyses().stream().map(Analysis::target).filter(Objects::nonNull).forEach(written::add);
+    long oldest =
+        LongStream.concat(
+                ids(checked).stream().mapToLong(DrawnId::position),
+                checked.ranges().stream().mapToLong(DrawnRange::position))
+            .min()
+            .orElse(Long.MAX_VALUE);
+    if (oldest != Long.MAX_VALUE && run.database.history().wasAnyClosedSince(oldest)) {
+      // A stale key that meets ON CONFLICT DO NOTHING writes no row, but its table is locked.
+      written.addAll(engine.lockedAsWriter());
+    }
     if (before.isEmpty()) {
-      return ids(checked).stream().mapToLong(DrawnId::position).min().stream()
-              .anyMatch(this::isOvertaken)
-          ? askForIds(step)
-          : null;
+      return !ids(checked).isEmpty() && isOvertaken(oldest) ? askForIds(step) : null;
     }
     Map<String, SequenceState> after = engine.transaction().control().positions(before);
     Map<String, Integer> needed =
