@@ -38,13 +38,13 @@ final class Schedule {
         parts.checkpointServer::onTime);
     timers.on(Timer.TRANSFER, parts.transfer::nextDeadline, parts.transfer::onTime);
     timers.on(Timer.REQUEST, parts.admission::nextDeadline, parts.admission::onTime);
-    
+
     timers.on(Timer.VALUE, parts.valueFetcher::nextDeadline, parts.valueFetcher::onTime);
     timers.on(Timer.LATE, parts.lateBodies::nextDeadline, parts.lateBodies::onTime);
     timers.on(Timer.VOUCHES, parts.proposer::vouchesDue, parts.proposer::askForVouches);
     // What is due is sent or proposed at the end of the bundle, as always.
     timers.on(Timer.ACCEPT, parts.deferred::nextDeadline, () -> {});
- timers.on(Timer.BATCH, parts.proposer::batchDue, () -> {});
+    timers.on(Timer.BATCH, parts.proposer::batchDue, () -> {});
     timers.on(Timer.FILLER, parts.proposer::fillerDue, () -> {});
   }
 

@@ -93,10 +93,7 @@ final class LostWrites {
     rounds.clear();
     for (long regency = propose.regency(); regency <= lastRegency; regency++) {
       boolean missesSome = regency < lastRegency && random.nextInt(4) > 0;
-      rounds.put(
-          regency,
-          new Round(
-              missesSome ? aQuarter() : -1, oneOrNone(), oneOrNone()));
+      rounds.put(regency, new Round(missesSome ? aQuarter() : -1, oneOrNone(), oneOrNone()));
     }
     for (int i = 0; i < READS; i++) {
       ClientNode reader = clients.get(random.nextInt(clients.size()));

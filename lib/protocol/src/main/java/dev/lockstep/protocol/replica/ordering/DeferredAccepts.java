@@ -150,9 +150,9 @@ public final class DeferredAccepts implements RegencyListener, DeliveryListener 
    * missing WRITE is among that turn's messages.
    */
   public void endTurn() {
- if (nextDeadline() > clock.now()) {
- return;
- }
+    if (nextDeadline() > clock.now()) {
+      return;
+    }
     if (missedAt() <= clock.now()) {
       out.count(Event.FAST_PATH_MISSED);
       sendAll();
