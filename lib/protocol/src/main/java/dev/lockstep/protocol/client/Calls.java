@@ -16,14 +16,15 @@ import java.util.Set;
  * sequence, are under way, and end with exactly one result.
  */
 final class Calls {
-  /** After an ordered read was crowded out, reads are not ordered for being late for so long. */
-  private static final long CROWDED_MICROS = 10_000_000;
+  
 
   private final ClientConfig config;
   private final RequestSender sender;
   private final ReplyQuorum quorum;
   private final ClientActions actions;
   private long nextRead;
+  
+  /** After an ordered read was crowded out, no read is ordered for being late until then. */
   private long crowdedUntil = Long.MIN_VALUE;
 
   /** Sessions with queued calls that may find room, in turn. */
@@ -308,7 +309,7 @@ final class Calls {
 
   private void onForgotten(Pending pending) {
     if (pending.wasRead && !pending.wasRefusedAsRead) {
-      crowdedUntil = sender.after(CROWDED_MICROS);
+      crowdedUntil = sender.after(config.timing().retransmitCapMicros());
       onPast(pending, ClientResult.CROWDED_OUT);
     } else {
       onPast(pending, ClientResult.of(Status.FORGOTTEN));

@@ -382,11 +382,26 @@ class BundlerTest {
 
     Request again = assertSent("a").get(0);
     assertThat(again.kind()).isEqualTo(Request.Kind.UNORDERED);
-    harness.at(harness.now / MILLI + 5_000);
+    harness.at((harness.now + ClientHarness.TIMING.retransmitCapMicros()) / MILLI - 1);
     assertThat(turn()).extracting(Request::kind).doesNotContain(Request.Kind.ORDERED);
     harness.plainFrom(QUORUM, again, Outcome.REFUSED);
     harness.plainFrom(QUORUM, assertSent("a").get(0), Outcome.FORGOTTEN);
     assertEnded("a FORGOTTEN");
+  }
+
+  /** F126. */
+  @Test
+  void readsAreOrderedAgainAfterTheLongestRetransmissionInterval() {
+    warm();
+    read(one, "a");
+    assertSent("a");
+    harness.at((harness.now + ClientHarness.TIMING.readTimeoutMicros()) / MILLI);
+    harness.plainFrom(QUORUM, turn().getLast(), Outcome.FORGOTTEN);
+    assertSent("a");
+
+    harness.at((harness.now + ClientHarness.TIMING.retransmitCapMicros()) / MILLI);
+
+    assertThat(turn()).extracting(Request::kind).contains(Request.Kind.ORDERED);
   }
 
   @Test
