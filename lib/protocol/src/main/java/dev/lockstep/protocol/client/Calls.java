@@ -16,14 +16,13 @@ import java.util.Set;
  * sequence, are under way, and end with exactly one result.
  */
 final class Calls {
-  
 
   private final ClientConfig config;
   private final RequestSender sender;
   private final ReplyQuorum quorum;
   private final ClientActions actions;
   private long nextRead;
-  
+
   /** After an ordered read was crowded out, no read is ordered for being late until then. */
   private long crowdedUntil = Long.MIN_VALUE;
 
