@@ -90,6 +90,9 @@ final class PieceFiles implements Pieces {
   public Digest put(byte[] piece) throws IOException {
     Digest digest = Digest.hash(piece);
     synchronized (this) { // or a check would find a reference without its file
+      if (!references.containsKey(digest) && has(digest)) {
+        read(digest); // nothing checks a leftover, so it may be damaged
+      }
       retain(List.of(digest));
       store(digest, piece);
     }
