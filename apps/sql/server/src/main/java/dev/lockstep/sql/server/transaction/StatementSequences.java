@@ -241,7 +241,10 @@ final class StatementSequences {
       written.addAll(engine.lockedAsWriter());
     }
     if (before.isEmpty()) {
-      return !ids(checked).isEmpty() && isOvertaken(oldest) ? askForIds(step) : null;
+      return ids(checked).stream().mapToLong(DrawnId::position).min().stream()
+              .anyMatch(this::isOvertaken)
+          ? askForIds(step)
+          : null;
     }
     Map<String, SequenceState> after = engine.transaction().control().positions(before);
     Map<String, Integer> needed =
