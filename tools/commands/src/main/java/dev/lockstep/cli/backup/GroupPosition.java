@@ -52,7 +52,7 @@ final class GroupPosition {
     return reports;
   }
 
-  private static Recency.Report report(AdminClient.Answer answer) {
+  static Recency.Report report(AdminClient.Answer answer) {
     JsonNode status = answer.statusOrNull();
     if (status == null) {
       return new Recency.Report(0, 0, false);

@@ -85,6 +85,14 @@ class DeferredAcceptsTest {
   }
 
   @Test
+  void slowRoundsRaiseTheWaitOnlyToItsLimit() {
+    IntStream.range(0, 200).forEach(_ -> facts.fast.onWriteRound(100 * FastPath.LONGEST_WAIT));
+    defer(1);
+
+    assertThat(accepts.nextDeadline()).isCloseTo(FastPath.LONGEST_WAIT, Offset.offset(20L));
+  }
+
+  @Test
   void onlyAMembersAcceptWithoutAPathEndsTheWait() {
     defer(1);
     accepts.onAccept(2, accept(1, AcceptSignatures.BYTES + 33));
