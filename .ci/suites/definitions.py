@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 TIERS = {"suite": "all", "release-suite": "release"}
-STEPS = ("slow", "release", "large", "every", "run")
+STEPS = ("slow", "release", "large", "every", "quick", "run")
 SETTINGS = ("debian", "conda", "npm", "maven", "earlier", "may-skip", "uses")
 
 

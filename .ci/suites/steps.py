@@ -14,7 +14,13 @@ import processes
 import programs
 from definitions import Step
 
-TAGS = {"slow": "slow & !release", "release": "release", "large": "slow & !release", "every": "any() | none()"}
+TAGS = {
+    "slow": "slow & !release",
+    "release": "release",
+    "large": "slow & !release",
+    "every": "any() | none()",
+    "quick": "!slow & !release",
+}
 # Replicas inherit these. Most end before the second compiler has paid.
 # An assertion in the JDK's HTTP client fails on some responses of a real etcd.
 JVM = ["-ea", "-da:jdk...", "-Xmx1g", "-XX:+UseParallelGC", "-XX:TieredStopAtLevel=1"]

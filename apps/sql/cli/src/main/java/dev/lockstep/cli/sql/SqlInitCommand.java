@@ -147,11 +147,7 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
               + PostgresInstallation.SUPPORTED
               + ", and does not go with --database");
     } else if (postgresql == null && makesServers) {
-      postgresql =
-          PostgresInstallation.all().reversed().stream()
-              .map(PostgresInstallation::major)
-              .findFirst()
-              .orElse(null);
+      postgresql = PostgresInstallation.newest().map(PostgresInstallation::major).orElse(null);
     }
     String chosen = locale != null ? locale : makesServers ? "C.UTF-8" : "C";
     Limits limits = limits();

@@ -79,7 +79,12 @@ public record PostgresInstallation(int major, Path bin) {
     return all().stream().filter(each -> major == null || each.major == major).findFirst();
   }
 
-  /** The same, or a sentence that says how to install it. */
+  /** That of a new group. */
+  public static Optional<PostgresInstallation> newest() {
+    return all().reversed().stream().findFirst();
+  }
+
+  /** That of a group, or a sentence that says how to install it. */
   public static PostgresInstallation require(@Nullable Integer major) throws IOException {
     return find(major).orElseThrow(() -> new IOException(missing(major)));
   }

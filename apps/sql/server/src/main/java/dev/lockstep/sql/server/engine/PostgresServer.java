@@ -89,8 +89,8 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   /**
-   * Makes and starts a server. What was in the folder is removed, and a server that still runs
-   * there is stopped.
+   * Makes and starts a server of the newest version. What was in the folder is removed, and a
+   * server that still runs there is stopped.
    *
    * @param folder of its files; made if it is missing. As root, a folder of another name below the
    *     directory for temporary files is used, where the service's user can reach it
@@ -104,7 +104,10 @@ public final class PostgresServer implements AutoCloseable {
   /** The same with a locale of this machine for sorting text and changing its case. */
   public static PostgresServer start(Path folder, int wantedPort, String locale)
       throws IOException {
-    return start(PostgresInstallation.require(null), folder, wantedPort, locale);
+    PostgresInstallation programs =
+        PostgresInstallation.newest()
+            .orElseThrow(() -> new IOException(PostgresInstallation.missing(null)));
+    return start(programs, folder, wantedPort, locale);
   }
 
   /** The same with one of several installed versions. */
