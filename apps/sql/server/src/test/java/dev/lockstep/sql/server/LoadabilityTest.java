@@ -113,6 +113,14 @@ class LoadabilityTest {
     assertLoadsAsItIs();
   }
 
+  /** Before PostgreSQL 18, the server itself rejects it. */
+  @Test
+  void aKeyOfAKindThatIsNotListedIsRefused() throws Exception {
+    assertThat(
+            failureOf("create table t (a int4range, b daterange, unique (a, b without overlaps))"))
+        .isNotNull();
+  }
+
   @Test
   void aValueThatWouldNotLoadIsRefusedInAnyTypeThatContainsIt() throws Exception {
     define(

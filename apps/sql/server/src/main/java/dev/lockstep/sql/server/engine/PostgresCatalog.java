@@ -128,7 +128,11 @@ final class PostgresCatalog {
       """
           + OURS;
 
-  /** Each row is the reason for a refusal. The offset makes the planner begin at the relations. */
+  /**
+   * Each row is the reason for a refusal. Constraints and columns must be of a listed kind, and a
+   * property of a constraint that version 15 lacks must have a listed value. The offset makes the
+   * planner begin at the relations.
+   */
   private static final String FORBIDDEN =
       RELATIONS
           + """
@@ -142,10 +146,19 @@ final class PostgresCatalog {
           UNION ALL
           SELECT 'constraint ' || k.conname || ' is not supported: an exclusion constraint must not'
               || ' be DEFERRABLE, only a foreign key may be NOT VALID, and none may be NOT ENFORCED'
-              || ' or have a PERIOD', k.conrelid
+              || ' or have a PERIOD or WITHOUT OVERLAPS', k.conrelid
           FROM pg_constraint k
-          WHERE k.contype = 'x' AND k.condeferrable OR k.contype <> 'f' AND NOT k.convalidated
-            OR k.contype = 'f' AND (to_jsonb(k) ->> 'conenforced' = 'false' OR to_jsonb(k) ->> 'conperiod' = 'true')
+          WHERE k.oid >= 16384 AND NOT (
+            (k.contype IN ('f', 't') OR k.contype IN ('c', 'n', 'p', 'u') AND k.convalidated
+              OR k.contype = 'x' AND NOT k.condeferrable)
+            AND jsonb_contained(to_jsonb(k) - '{oid, conname, connamespace, contype, condeferrable, condeferred, convalidated,
+              conrelid, contypid, conindid, conparentid, confrelid, confupdtype, confdeltype, confmatchtype,
+              conislocal, coninhcount, connoinherit, conkey, confkey, conpfeqop, conppeqop, conffeqop,
+              confdelsetcols, conexclop, conbin}'::text[], '{"conenforced": true, "conperiod": false}'))
+          UNION ALL
+          SELECT 'column ' || a.attname || ' is generated in a way that is not supported', r.oid
+          FROM r JOIN pg_attribute a ON a.attrelid = r.oid
+          WHERE a.attgenerated NOT IN ('', 's', 'v') OR a.attidentity NOT IN ('', 'a', 'd')
           UNION ALL
           SELECT pg_describe_object(d.classid, d.objid, 0) || ' calls '
               || (SELECT proname FROM pg_proc WHERE oid = d.refobjid)
