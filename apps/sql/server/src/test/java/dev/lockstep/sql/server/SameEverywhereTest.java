@@ -3,9 +3,13 @@ package dev.lockstep.sql.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.checkpoint.Dump;
+import dev.lockstep.sql.server.determinism.Analyzer;
+import dev.lockstep.sql.server.determinism.Trait;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -84,6 +88,22 @@ class SameEverywhereTest {
     start(postgres(), PLAIN);
     assertThat(execute("CREATE VIEW v AS SELECT * FROM t FOR UPDATE"))
         .isInstanceOf(SqlReply.Failed.class);
+  }
+
+  @Test
+  void aJsonAggregateDependsOnTheOrderOfRows() throws Exception {
+    start(postgres(), PLAIN);
+    Analyzer analyzer = replica.service.workspaces().database().analyzer();
+    for (String value :
+        List.of(
+            "(SELECT JSON_ARRAYAGG(id NULL ON NULL) FROM t)",
+            "(SELECT JSON_OBJECTAGG(id : s) FROM t)",
+            "JSON_ARRAY(SELECT id FROM t)",
+            "ARRAY((SELECT id FROM t))")) {
+      assertThat(analyzer.byText("", SqlStatement.of("UPDATE t SET s = " + value)).traits())
+          .as(value)
+          .contains(Trait.ORDERED);
+    }
   }
 
   private void assertTheSame(Engine engine, String statements) throws Exception {

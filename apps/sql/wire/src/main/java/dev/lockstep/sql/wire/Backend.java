@@ -106,8 +106,10 @@ final class Backend implements AutoCloseable {
       return link.nextWithin(
           transactions.status() == 'I'
               ? 0
-              : settings.millis("idle_in_transaction_session_timeout"));
+              : transactions.withinDeadline(
+                  settings.millis("idle_in_transaction_session_timeout")));
     } catch (SocketTimeoutException e) {
+      transactions.withinDeadline(0);
       throw Errors.of("25P03", "terminating connection due to idle-in-transaction timeout");
     } finally {
       transactions.listening().setIdle(false);

@@ -17,8 +17,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +49,13 @@ final class Copy {
         AND (NOT tgisinternal OR tgconstrrelid = tgrelid)\
       """;
 
-  /** The type has no modifier, because a cast would cut a value that is too long. */
-  private record Column(String name, String type) {}
+  /**
+   * A column that is copied.
+   *
+   * @param type without a modifier, because a cast would cut a value that is too long
+   * @param declared the type with its modifier
+   */
+  private record Column(String name, String type, String declared) {}
 
   private final Sql sql;
   private final Catalog catalog;
@@ -57,7 +65,7 @@ final class Copy {
   private final int direction;
   private final CopyFormat format;
 
-  Copy(Sql sql, Catalog catalog, Link link) throws SQLException {
+  Copy(Sql sql, Catalog catalog, Link link, int majorVersion) throws SQLException {
     this.sql = sql;
     this.catalog = catalog;
     this.link = link;
@@ -71,6 +79,11 @@ final class Copy {
       throw Errors.of("42P02", "COPY has no parameters");
     }
     format = CopyFormat.parse(sql, direction + 2);
+    if (format.skipsInvalid() && majorVersion < 17) {
+      throw Errors.of("42601", "COPY has ON_ERROR from PostgreSQL 17 on");
+    } else if (format.skipsInvalid() && !isIn()) {
+      throw Errors.of("22023", "COPY ON_ERROR cannot be used with COPY TO");
+    }
   }
 
   boolean isIn() {
@@ -85,9 +98,9 @@ final class Copy {
   private List<Column> columns() throws SQLException {
     Map<String, Column> all = new LinkedHashMap<>();
     String query =
-        "SELECT attname::text, quote_ident(attname), format_type(CASE WHEN typtypmod >= 0 THEN typbasetype ELSE atttypid END, -1) FROM pg_catalog.pg_attribute JOIN pg_catalog.pg_type t ON t.oid = atttypid WHERE attrelid = ?::regclass AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum";
+        "SELECT attname::text, quote_ident(attname), format_type(CASE WHEN typtypmod >= 0 THEN typbasetype ELSE atttypid END, -1), format_type(atttypid, atttypmod) FROM pg_catalog.pg_attribute JOIN pg_catalog.pg_type t ON t.oid = atttypid WHERE attrelid = ?::regclass AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum";
     for (Object[] row : catalog.rows(query, table())) {
-      all.put((String) row[0], new Column((String) row[1], (String) row[2]));
+      all.put((String) row[0], new Column((String) row[1], (String) row[2], (String) row[3]));
     }
     List<Column> named = new ArrayList<>();
     for (int at = tableEnd + 1; at < direction; at += 2) {
@@ -180,6 +193,7 @@ final class Copy {
     transactions.beginImplicit();
     long inserted = 0;
     int read = 0;
+    int skipped = 0;
     for (int at = format.hasHeader() ? format.row(data, 0, new ArrayList<>()) : 0;
         hasRow(data, at); ) {
       List<List<@Nullable String>> rows = new ArrayList<>();
@@ -207,13 +221,56 @@ final class Copy {
             "54000",
             "the table's triggers must see a COPY as one statement, and these rows are too large for one; load them in parts");
       }
-      inserted +=
-          atTheEnd.isEmpty()
-              ? insertEach(transactions, columns, rows, read - rows.size())
-              : transactions.execute(insertOfAll(columns, rows)).updateCount();
+      List<Integer> valid =
+          format.skipsInvalid()
+              ? validAmong(transactions, columns, rows)
+              : IntStream.range(0, rows.size()).boxed().toList();
+      int before = read - rows.size();
+      List<List<@Nullable String>> kept = valid.stream().map(rows::get).toList();
+      skipped += rows.size() - kept.size();
+      if (!atTheEnd.isEmpty()) {
+        inserted += transactions.execute(insertOfAll(columns, kept)).updateCount();
+      } else if (!kept.isEmpty()) {
+        inserted += insertEach(transactions, columns, kept, i -> before + valid.get(i) + 1);
+      }
     }
+    if (skipped > 0) {
+      link.notice(
+          "NOTICE",
+          "00000",
+          (skipped == 1 ? "1 row was" : skipped + " rows were")
+              + " skipped due to data type incompatibility");
+    }
+    int taken = read - skipped;
     // PostgreSQL counts the rows that the trigger of a view has taken, whatever it returns.
-    return Result.of("COPY " + (inserted < read && isView() ? read : inserted));
+    return Result.of("COPY " + (inserted < taken && isView() ? taken : inserted));
+  }
+
+  /** The indexes of the rows whose values the engine accepts as input. */
+  private static List<Integer> validAmong(
+      Transactions transactions, List<Column> columns, List<List<@Nullable String>> rows)
+      throws SQLException {
+    String invalid =
+        "SELECT n::int - 1 FROM pg_catalog.unnest(?::text[]) WITH ORDINALITY u (v, n) WHERE NOT pg_catalog.pg_input_is_valid(v, ?)";
+    Object[] parameters =
+        IntStream.range(0, columns.size())
+            .boxed()
+            .flatMap(i -> Stream.<Object>of(valuesOf(rows, i), columns.get(i).declared))
+            .toArray();
+    String query = String.join(" UNION ", Collections.nCopies(columns.size(), invalid));
+    Set<Object> found =
+        transactions
+            .execute(SqlStatement.of(query + " ORDER BY 1", parameters))
+            .rowsOrNull()
+            .rows()
+            .stream()
+            .map(row -> row[0])
+            .collect(Collectors.toSet());
+    return IntStream.range(0, rows.size()).boxed().filter(i -> !found.contains(i)).toList();
+  }
+
+  private static Object[] valuesOf(List<List<@Nullable String>> rows, int column) {
+    return rows.stream().map(row -> row.get(column)).toArray();
   }
 
   private boolean isView() throws SQLException {
@@ -237,7 +294,7 @@ final class Copy {
       Transactions transactions,
       List<Column> columns,
       List<List<@Nullable String>> rows,
-      int before)
+      IntUnaryOperator numbers)
       throws SQLException {
     String insert =
         insertInto(columns)
@@ -261,7 +318,9 @@ final class Copy {
       throw Errors.state(e).matches("2[23].*")
           ? Errors.of(
               Errors.state(e),
-              e.getMessage() + "\n  Where: COPY, row " + (before + e.getUpdateCounts().length + 1))
+              e.getMessage()
+                  + "\n  Where: COPY, row "
+                  + numbers.applyAsInt(Math.min(e.getUpdateCounts().length, rows.size() - 1)))
           : e;
     }
   }
@@ -273,9 +332,7 @@ final class Copy {
             .collect(Collectors.joining(", "));
     return SqlStatement.of(
         insertInto(columns) + "SELECT " + values,
-        IntStream.range(0, columns.size())
-            .mapToObj(i -> rows.stream().map(row -> row.get(i)).toArray())
-            .toArray());
+        IntStream.range(0, columns.size()).mapToObj(i -> valuesOf(rows, i)).toArray());
   }
 
   private String receive(Capacity.Claim claim) throws IOException, SQLException {

@@ -12,9 +12,15 @@ import org.jspecify.annotations.Nullable;
 /** The options of a {@code COPY}, and its rows in text or CSV. */
 @NullMarked
 record CopyFormat(
-    boolean isCsv, boolean hasHeader, char delimiter, String nullText, char quote, char escape) {
+    boolean isCsv,
+    boolean hasHeader,
+    char delimiter,
+    String nullText,
+    char quote,
+    char escape,
+    boolean skipsInvalid) {
   private static final Set<String> WITH_VALUE =
-      Set.of("format", "delimiter", "null", "quote", "escape", "encoding");
+      Set.of("format", "delimiter", "null", "quote", "escape", "encoding", "on_error");
 
   /** Reads the options from an index on, in the present syntax or in that without parentheses. */
   static CopyFormat parse(Sql sql, int from) throws SQLException {
@@ -34,13 +40,17 @@ record CopyFormat(
         throw Errors.unsupported(
             "COPY does not support \""
                 + name
-                + "\"; its options are FORMAT, HEADER, DELIMITER, NULL, QUOTE and ESCAPE");
+                + "\"; its options are FORMAT, HEADER, DELIMITER, NULL, QUOTE, ESCAPE and ON_ERROR");
       }
     }
     String format = options.getOrDefault("format", "text");
     if (!format.matches("text|csv")
         || !options.getOrDefault("encoding", "utf8").matches("(?i)utf-?8")) {
       throw Errors.unsupported("COPY supports the formats text and csv, in UTF-8");
+    }
+    String onError = options.getOrDefault("on_error", "stop");
+    if (!onError.matches("(?i)stop|ignore")) {
+      throw Errors.of("22023", "COPY ON_ERROR is stop or ignore, not \"" + onError + "\"");
     }
     boolean isCsv = format.equals("csv");
     char quote = character(options, "quote", '"');
@@ -54,7 +64,8 @@ record CopyFormat(
         delimiter,
         options.getOrDefault("null", isCsv ? "" : "\\N"),
         quote,
-        character(options, "escape", quote));
+        character(options, "escape", quote),
+        onError.equalsIgnoreCase("ignore"));
   }
 
   private static char character(Map<String, String> options, String name, char otherwise)

@@ -92,6 +92,10 @@ record Database(
     return Isolation.valueOf(String.valueOf(client.databaseProperties().get(property)));
   }
 
+  int majorVersion() {
+    return Integer.parseInt(facts.getOrDefault("server_version_num", "0")) / 10_000;
+  }
+
   Database withTimeout(int millis) {
     return new Database(client, facts, types, oids, catalogues, zones, transactionBytes, millis);
   }

@@ -22,6 +22,8 @@ final class Errors {
   private static final Pattern UNKNOWN_WORD =
       Pattern.compile(".* is not possible in a replicated database(: tables, .*)?");
 
+  private static final String TRANSACTION_TIMEOUT = "25P04";
+
   private Errors() {}
 
   static SQLException of(String state, String message) {
@@ -37,8 +39,13 @@ final class Errors {
     return of("08P01", message);
   }
 
+  /** It ends the connection too. */
+  static SQLException transactionTimeout() {
+    return of(TRANSACTION_TIMEOUT, "terminating connection due to transaction timeout");
+  }
+
   static boolean isFatal(SQLException failure) {
-    return state(failure).startsWith("08");
+    return state(failure).startsWith("08") || state(failure).equals(TRANSACTION_TIMEOUT);
   }
 
   static String state(SQLException failure) {

@@ -91,7 +91,7 @@ final class Settings {
           new Rule("default_tablespace", "", "", true),
           new Rule("default_table_access_method", "heap", "heap", true),
           new Rule("lock_timeout", "0", DURATION, false),
-          new Rule("transaction_timeout", "0", "0", true),
+          new Rule("transaction_timeout", "0", DURATION, false),
           new Rule("idle_in_transaction_session_timeout", "0", DURATION, false),
           new Rule(ISOLATION, "", LEVELS, false),
           new Rule(DEFAULT_ISOLATION, "read committed", LEVELS, false),

@@ -111,7 +111,7 @@ final class Statements {
       case "DEALLOCATE" -> deallocate(sql);
       case "DISCARD" -> discard(sql);
       case "VACUUM", "ANALYZE", "ANALYSE" -> skip(sql.has(0, "VACUUM") ? "VACUUM" : "ANALYZE");
-      case "COPY" -> copy(new Copy(sql, catalog, link));
+      case "COPY" -> copy(new Copy(sql, catalog, link, database.majorVersion()));
       default ->
           SettingCommands.isSetConfig(sql)
               ? settingCommands.setConfig(sql, arguments)

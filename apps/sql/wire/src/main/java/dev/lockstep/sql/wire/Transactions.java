@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -51,6 +52,9 @@ final class Transactions implements AutoCloseable {
   private @Nullable String schema;
 
   private long savepoints;
+
+  /** When {@code transaction_timeout} ends the transaction, in {@link System#nanoTime}. */
+  private @Nullable Long deadline;
 
   Transactions(SqlSession session, Settings settings, Link link, int timeoutMillis, int processId) {
 
@@ -164,7 +168,31 @@ final class Transactions implements AutoCloseable {
       end(false);
     } else if (block == Block.EXPLICIT) {
       block = Block.FAILED;
+    } else if (block == Block.NONE) {
+      deadline = null;
     }
+  }
+
+  /**
+   * Shortens a wait to what {@code transaction_timeout} leaves. That time counts from the first
+   * call in a transaction at which it is set.
+   *
+   * @param millis 0 for no limit, as in the result
+   * @throws SQLException if the time is over
+   */
+  int withinDeadline(int millis) throws SQLException {
+    int limit = settings.millis("transaction_timeout");
+    if (limit == 0) {
+      deadline = null;
+      return millis;
+    }
+    long now = System.nanoTime();
+    deadline = Objects.requireNonNullElse(deadline, now + TimeUnit.MILLISECONDS.toNanos(limit));
+    int left = (int) TimeUnit.NANOSECONDS.toMillis(deadline - now);
+    if (left <= 0) {
+      throw Errors.transactionTimeout();
+    }
+    return millis == 0 ? left : Math.min(millis, left);
   }
 
   Result begin(Sql sql) throws IOException, SQLException {
@@ -208,6 +236,7 @@ final class Transactions implements AutoCloseable {
     boolean isCommitted = false;
     try {
       if (commits && block != Block.NONE) {
+        withinDeadline(0);
         session.commit();
       } else if (!commits) {
         session.rollback();
@@ -221,6 +250,7 @@ final class Transactions implements AutoCloseable {
       }
       block = Block.NONE;
       readOnly = null;
+      deadline = null;
       marks.clear();
       cursors.endTransaction();
     }
@@ -346,11 +376,16 @@ final class Transactions implements AutoCloseable {
   }
 
   List<SqlResult> execute(List<SqlStatement> statements) throws SQLException {
-    ready().setTimeoutMillis(settings.timeoutMillis(timeoutMillis));
+    ready().setTimeoutMillis(withinDeadline(settings.timeoutMillis(timeoutMillis)));
     try {
       return statements.size() == 1
           ? List.of(session.execute(statements.get(0)))
           : session.executeBatch(statements);
+    } catch (SQLException e) {
+      if (!Errors.isFatal(e)) {
+        withinDeadline(0);
+      }
+      throw e;
     } finally {
       session.setTimeoutMillis(timeoutMillis);
     }

@@ -279,10 +279,20 @@ public final class DefinitionRules {
     int i = at;
     while (i > 0
         && !(tokens.get(i).depth() <= depth
-            && tokens.is(i, "DEFAULT", "UPDATE", "USING", "CHECK", "AS", "WHERE"))) {
+            && tokens.is(i, "DEFAULT", "UPDATE", "USING", "CHECK", "AS", "WHERE")
+            && !isInJsonFunction(tokens, i))) {
       depth = Math.min(depth, tokens.get(--i).depth());
     }
     return i;
+  }
+
+  /** These have a {@code DEFAULT} and an {@code AS} of their own. */
+  private static boolean isInJsonFunction(Tokens tokens, int at) {
+    int open = at;
+    while (open > 0 && tokens.get(open).depth() >= tokens.get(at).depth()) {
+      open--;
+    }
+    return tokens.is(open - 1, "JSON_VALUE", "JSON_QUERY", "JSON_EXISTS");
   }
 
   /**

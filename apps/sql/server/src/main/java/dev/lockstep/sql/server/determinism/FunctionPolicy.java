@@ -23,7 +23,7 @@ public record FunctionPolicy(Action action, String advice) {
     TIME_ZONED,
     /** Its time of day. */
     TIME,
-    /** A number from 0 to 1 takes its place, where it is evaluated once. */
+    /** A random number takes its place, where it is evaluated once. */
     RANDOM,
     /** A random UUID takes its place, where it is evaluated once. */
     UUID,
@@ -66,7 +66,16 @@ public record FunctionPolicy(Action action, String advice) {
     called(Action.TIME, "", "LOCALTIME", "CURTIME");
 
     called(Action.RANDOM, "", "RANDOM", "RAND");
-    called(Action.UUID, "", "GEN_RANDOM_UUID", "RANDOM_UUID", "UUID", "NEWID", "UUID_GENERATE_V4");
+    called(
+        Action.UUID,
+        "",
+        "GEN_RANDOM_UUID",
+        "RANDOM_UUID",
+        "UUID",
+        "NEWID",
+        "UUID_GENERATE_V4",
+        "UUIDV4",
+        "UUIDV7");
 
     String clock = "take CURRENT_TIMESTAMP, which is the transaction's time";
     called(Action.REFUSE, clock, "CLOCK_TIMESTAMP", "TIMEOFDAY");
@@ -80,8 +89,7 @@ public record FunctionPolicy(Action action, String advice) {
         "GEN_SALT",
         "RANDOM_NORMAL",
         "UUID_GENERATE_V1",
-        "UUID_GENERATE_V1MC",
-        "UUIDV7");
+        "UUID_GENERATE_V1MC");
     String own = "it tells something of one replica only; look there with the database's own tools";
     called(
         Action.REFUSE,

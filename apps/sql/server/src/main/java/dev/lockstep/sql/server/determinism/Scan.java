@@ -27,7 +27,16 @@ final class Scan {
 
   /** Those that keep their name, and so their column label, in Lockstep's schema. */
   private static final Set<String> POSTGRES_OWN =
-      Set.of("NOW", "TRANSACTION_TIMESTAMP", "STATEMENT_TIMESTAMP", "UUID_GENERATE_V4");
+      Set.of(
+          "NOW",
+          "TRANSACTION_TIMESTAMP",
+          "STATEMENT_TIMESTAMP",
+          "UUID_GENERATE_V4",
+          "UUIDV4",
+          "UUIDV7");
+
+  /** Applications define these themselves on an engine that lacks them. */
+  private static final Set<String> SINCE_18 = Set.of("uuidv4", "uuidv7");
 
   private static final Set<String> ORDER_FREE = Set.of("COUNT", "BOOL_AND", "BOOL_OR", "EVERY");
   private static final Set<String> ORDER_FREE_IF_EXACT = Set.of("SUM", "AVG", "MIN", "MAX");
@@ -220,8 +229,8 @@ final class Scan {
       routines.add(name);
       unstable.add(at);
     }
-    if (tokens.is(at, "ARRAY", "OVER")
-        && (tokens.is(at, "OVER") || tokens.is(at + 2, "SELECT", "WITH"))) {
+    if (tokens.is(at, "OVER", "JSON_ARRAYAGG", "JSON_OBJECTAGG")
+        || (tokens.is(at, "ARRAY", "JSON_ARRAY") && beginsQuery(at + 2))) {
       traits.add(Trait.ORDERED);
     }
     combinesRows |= tokens.is(at, "DISTINCT", "UNION", "INTERSECT", "EXCEPT");
@@ -251,6 +260,10 @@ final class Scan {
     } else {
       builtIn(at, upper, policy);
     }
+  }
+
+  private boolean beginsQuery(int at) {
+    return tokens.is(at, "SELECT", "WITH", "TABLE") || (tokens.is(at, "(") && beginsQuery(at + 1));
   }
 
   private boolean needsSession(int first, int at, String qualifier) {
@@ -283,7 +296,12 @@ final class Scan {
   private boolean isReplaced(FunctionPolicy.Action action, int at) {
     return switch (action) {
       case TIMESTAMP_ZONED, TIMESTAMP, DATE, TIME_ZONED, TIME -> true;
-      case RANDOM, UUID -> tokens.is(at + 2, ")");
+      case RANDOM ->
+          tokens.is(at + 2, ")") || (stored(at).equals("random") && !names.isRoutine("random"));
+      case UUID ->
+          SINCE_18.contains(stored(at).toLowerCase(Locale.ROOT))
+              ? names.function(stored(at)) != EngineControl.FunctionKind.NONE
+              : tokens.is(at + 2, ")");
       default -> false;
     };
   }

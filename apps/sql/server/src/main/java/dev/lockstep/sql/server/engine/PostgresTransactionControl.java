@@ -58,7 +58,7 @@ public final class PostgresTransactionControl {
 
   static String context(long timeMicros, long seed) {
     // The seed alone has 48 random bits, so UUIDs would repeat after millions of transactions.
-    return "SET LOCAL lockstep.time = '%s'; SET LOCAL lockstep.seed = '%2$s'; SET LOCAL lockstep.statement_seed = '%2$s'"
+    return "SET LOCAL lockstep.time = '%s'; SET LOCAL lockstep.seed = '%2$s'; SET LOCAL lockstep.statement_seed = '%2$s'; SET LOCAL lockstep.ticks = 0"
         .formatted(Instant.EPOCH.plus(timeMicros, ChronoUnit.MICROS), timeMicros + " " + seed);
   }
 

@@ -39,7 +39,8 @@ final class PostgresTrees {
           RELABELTYPE COERCEVIAIO ARRAYCOERCEEXPR CONVERTROWTYPEEXPR COLLATE COLLATEEXPR CASE
           CASEEXPR WHEN CASEWHEN CASETESTEXPR ARRAY ARRAYEXPR ROW ROWEXPR ROWCOMPARE ROWCOMPAREEXPR
           COALESCE COALESCEEXPR MINMAX MINMAXEXPR XMLEXPR NULLTEST BOOLEANTEST COERCETODOMAIN
-          COERCETODOMAINVALUE SETTODEFAULT NEXTVALUEEXPR\
+          COERCETODOMAINVALUE SETTODEFAULT NEXTVALUEEXPR JSONISPREDICATE JSONFORMAT JSONVALUEEXPR
+          JSONRETURNING JSONCONSTRUCTOREXPR JSONEXPR JSONBEHAVIOR\
           """
               .split("\\s+"));
 
@@ -91,7 +92,11 @@ final class PostgresTrees {
   private static final Pattern FUNCTION =
       Pattern.compile(":(?:funcid|opfuncid|aggfnoid|winfnoid) (\\d+)");
   private static final Pattern TYPE =
-      Pattern.compile(":(?:const|var|param|result|funcresult|opresult)type (\\d+)");
+      Pattern.compile(":(?:(?:const|var|param|result|funcresult|opresult)type|typid) (\\d+)");
+
+  /** The result type of an SQL/JSON function, which may read it from a text. */
+  private static final Pattern JSON_RESULT = Pattern.compile(":typid (\\d+)");
+
   private static final Pattern RELATION = Pattern.compile(":relid (\\d+)");
   private static final Pattern CONSTANT =
       Pattern.compile(":consttype (\\d+)[^{}]*:constisnull false");
@@ -173,7 +178,11 @@ final class PostgresTrees {
     Set<Resolution.Hazard> hazards = EnumSet.noneOf(Resolution.Hazard.class);
     Set<Integer> parameters = new HashSet<>();
     boolean computesText =
-        numbers(CALL_RESULT, tree.replaceAll("\\{NULLIFEXPR[^{]*", "")).anyMatch(texts::contains);
+        numbers(CALL_RESULT, tree.replaceAll("\\{NULLIFEXPR[^{]*", "")).anyMatch(texts::contains)
+            || JSON_RESULT.matcher(tree).find();
+    if (numbers(JSON_RESULT, tree).anyMatch(times::contains)) {
+      hazards.add(Resolution.Hazard.TEXT_TO_TIME);
+    }
     List<MatchResult> conversions = CONVERSION.matcher(tree).results().toList();
     for (MatchResult conversion : conversions) {
       if (!times.contains(Long.parseLong(conversion.group(2)))) {

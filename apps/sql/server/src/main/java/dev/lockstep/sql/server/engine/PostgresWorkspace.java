@@ -91,7 +91,7 @@ public final class PostgresWorkspace {
   private static final String ENTER =
       """
       SELECT pg_catalog.set_config('lockstep.recording', 'on', true), pg_catalog.set_config('lockstep.tag', ?, true),
-        pg_catalog.set_config('lockstep.used', '0', true), pg_catalog.set_config('lockstep.room', ?, true),
+        pg_catalog.set_config('lockstep.used', '0', true), pg_catalog.set_config('lockstep.ticks', '0', true), pg_catalog.set_config('lockstep.room', ?, true),
         pg_catalog.set_config('lock_timeout', ?, true), pg_catalog.set_config('plan_cache_mode', ?, true),
         pg_catalog.set_config('lockstep.time', ?, true), pg_catalog.set_config('lockstep.statement_seed', pg_catalog.set_config('lockstep.seed', ?, true), true),
         pg_catalog.set_config('lockstep.calls', '', true), pg_catalog.set_config('lockstep.answers', pg_catalog.jsonb_object(?::text[], ?::text[])::text, true),

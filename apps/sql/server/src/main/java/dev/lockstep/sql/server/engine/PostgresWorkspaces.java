@@ -9,10 +9,10 @@ import org.jspecify.annotations.NullMarked;
 /** What a committee needs of a PostgreSQL database. Safe for any number of threads. */
 @NullMarked
 public final class PostgresWorkspaces {
-  /** Whether a CHECK calls a function that follows a setting, or converts through text. */
+  /** Whether a CHECK calls a function that follows a setting, or converts through text or JSON. */
   private static final String UNSTABLE_CHECKS =
       """
-      SELECT conrelid AS relation FROM pg_constraint WHERE contype = 'c' AND oid >= 16384 AND (conbin::text ~ 'COERCEVIAIO' OR EXISTS (
+      SELECT conrelid AS relation FROM pg_constraint WHERE contype = 'c' AND oid >= 16384 AND (conbin::text ~ 'COERCEVIAIO|JSONEXPR|JSONCONSTRUCTOREXPR' OR EXISTS (
         SELECT FROM regexp_matches(conbin::text, 'funcid (\\d+)', 'g') m JOIN pg_proc p ON p.oid = m[1]::oid WHERE provolatile <> 'i'))\
       """;
 
