@@ -36,7 +36,7 @@ def _has(step: Step, test: str) -> bool:
         if name.rpartition(".")[2] == wanted:
             source = Path(f"{step.module}/src/test/java/{name.replace('.', '/')}.java").read_text("utf-8")
             is_tagged = step.kind == "every" or ('"release")' if step.kind == "release" else '"slow")') in source
-            if is_tagged and (f"{method}(" in source or f"{wanted} extends " in source):
+            if is_tagged and step.kind != "quick" and (f"{method}(" in source or f"{wanted} extends " in source):
                 return True
     return False
 
