@@ -1,6 +1,5 @@
 package dev.lockstep.config;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
@@ -18,12 +17,11 @@ public final class YamlRecords {
                   .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
                   .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
                   .build())
-          .setDefaultPropertyInclusion(JsonInclude.Include.NON_NULL)
           .setPropertyNamingStrategy(PropertyNamingStrategies.KEBAB_CASE);
 
   private YamlRecords() {}
 
-  /** Creates or replaces a file that begins with this comment. Null values are left out. */
+  /** Creates or replaces a file that begins with this comment. */
   public static void write(Path file, String about, Object value) throws IOException {
     DurableFile.write(file, "# " + about + "\n" + YAML.writeValueAsString(value));
   }

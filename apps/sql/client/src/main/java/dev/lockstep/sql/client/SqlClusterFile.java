@@ -1,5 +1,6 @@
 package dev.lockstep.sql.client;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Section;
 import dev.lockstep.config.YamlRecords;
@@ -20,7 +21,10 @@ import java.util.Set;
  *
  * @param postgresql the major version of the servers that replicas start; null if it names none
  */
-public record SqlClusterFile(String engine, Integer postgresql, List<Session> sessions) {
+public record SqlClusterFile(
+    String engine,
+    @JsonInclude(JsonInclude.Include.NON_NULL) Integer postgresql,
+    List<Session> sessions) {
   /** Its name. */
   public static final String NAME = "sql.yaml";
 
