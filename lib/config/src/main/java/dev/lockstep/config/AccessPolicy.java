@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -65,7 +66,9 @@ public final class AccessPolicy {
   public Grants grants(
       ClientId client, @Nullable Endorsement claims, Predicate<ClientId> revokedByOwners) {
     Predicate<ClientId> isRevoked = revokedByOwners.or(id -> revoked.contains(id.bytes()));
-    if (isRevoked.test(client)) {
+    if (claims != null && hasOrganisations() && !issuers.containsKey(claims.authority())) {
+      return unendorsed();
+    } else if (isRevoked.test(client)) {
       return Grants.refused(Grants.REVOKED);
     } else if (claims == null || !hasOrganisations()) {
       // It could be any organisation's, so each one's revocation counts.
@@ -74,8 +77,8 @@ public final class AccessPolicy {
           ? Grants.refused(Grants.REVOKED)
           : grants(client, Enrolment.NONE);
     }
-    Issuer issuer = issuers.get(claims.authority());
-    if (issuer == null || isRevoked.test(claims.authority())) {
+    Issuer issuer = Objects.requireNonNull(issuers.get(claims.authority()));
+    if (isRevoked.test(claims.authority())) {
       return unendorsed();
     }
     Organisation owner = issuer.organisation;

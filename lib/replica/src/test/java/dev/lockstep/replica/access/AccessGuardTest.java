@@ -201,6 +201,20 @@ class AccessGuardTest {
   }
 
   @Test
+  void aReadAndAWriteAreRefusedForTheSameReason() throws Exception {
+    ClientCredentials made = ACME.issue(CLUSTER.clusterDigest(), "alice");
+    Client alice = new Client(made.id(), made.certified().presented(CLUSTER.trust()));
+    govern(
+        enrol(ACME, "owner"),
+        new GovernanceCommand.Revoke(alice.id, ClientRequest.of(made).proof()));
+    view = view.withAccess(CLUSTER.access().without("acme"));
+
+    Grants reader = guard.ofRead(alice.id, Endorsement.decodeOrNull(alice.presented), view);
+
+    assertThat(guard.refusal(reader, now, new byte[0], CallKind.UNORDERED)).isEqualTo(write(alice));
+  }
+
+  @Test
   void aRevocationIsUndoneWithItsBatchAndOutlastsACheckpoint() throws DecodeException {
     Client alice = enrol(ACME, "writer");
     Client owner = enrol(ACME, "owner");
