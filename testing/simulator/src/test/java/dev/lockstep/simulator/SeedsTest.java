@@ -64,6 +64,14 @@ class SeedsTest {
     assertThat(summary.failures()).isEmpty();
   }
 
+  /** A replica that lags holds the requests of the organisations' clients too. */
+  @Test
+  void soIsOneInWhichManyEnrolledClientsWait() {
+    Summary summary = run(2_180_586_533L, 2_180_586_533L, Restrictions.smallRuns().withAccess());
+    assertThat(summary.runs()).isEqualTo(1);
+    assertThat(summary.failures()).isEmpty();
+  }
+
   /** The fresh seeds of the slow suites take each option alone. */
   @Test
   @Tag("slow")

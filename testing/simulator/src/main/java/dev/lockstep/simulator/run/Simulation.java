@@ -132,7 +132,10 @@ public final class Simulation {
 
   /** Decisions are taken up to 256 instances ahead, votes up to 2W; peers may double a budget. */
   private static BoundsChecker bounds(RunConfig config) {
-    long clients = config.workload().clients() + config.clientAdversaries().size();
+    long clients =
+        config.workload().clients()
+            + config.clientAdversaries().size()
+            + (config.view().hasAccessPolicy() ? OrganisationWork.CLIENTS : 0);
     return new BoundsChecker(
         config.view().window(),
         config.budgets().peerRequests(),
