@@ -42,7 +42,8 @@ final class Aftermath {
   private long finalDeadline;
 
   /**
-   * When the network healed, or the group was last seen to need a replica that repairs its files.
+   * When the network healed, or the group or a client was last seen to need a replica that repairs
+   * its files.
    */
   private long repairedAt;
 
@@ -73,7 +74,8 @@ final class Aftermath {
     long now = world.now();
     if (now < config.healAt() + REPAIR_MICROS
         && members().stream().anyMatch(node -> node.isUp() && !node.isRunning())) {
-      repairedAt = hasRunningQuorum() ? repairedAt : now;
+      repairedAt =
+          hasRunningQuorum() && clients.stream().allMatch(this::reachesEnough) ? repairedAt : now;
       world.saw(new Sighting.Repairing());
       finalDeadline = now + config.livenessBound();
     } else if (now < config.healAt() + PROOF_MICROS
@@ -115,6 +117,15 @@ final class Aftermath {
         && voters.stream()
             .map(node -> new QuorumSystem(node.replicaOrNull().view(), world.rules().quorum()))
             .allMatch(quorums -> quorums.spare(ids) >= 0);
+  }
+
+  /** Whether it has links to f+1 correct members that run (RULES 13). */
+  private boolean reachesEnough(ClientNode client) {
+    return client.unreachable() == 0
+        || members().stream()
+                .filter(node -> node.isRunning() && (client.unreachable() >>> node.id() & 1) == 0)
+                .count()
+            > config.view().faults();
   }
 
   /** Tells the checkers of delays whether the group is calm, and how long a timeout is. */
