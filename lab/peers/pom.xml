@@ -18,7 +18,7 @@
   <properties>
     <aeron.version>1.51.0</aeron.version>
     <jraft.version>1.4.1</jraft.version>
-    <ratis.version>3.3.1</ratis.version>
+    <ratis.version>3.3.0</ratis.version>
   </properties>
 
   <!--
