@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -66,19 +65,20 @@ public final class AccessPolicy {
   public Grants grants(
       ClientId client, @Nullable Endorsement claims, Predicate<ClientId> revokedByOwners) {
     Predicate<ClientId> isRevoked = revokedByOwners.or(id -> revoked.contains(id.bytes()));
-    if (claims != null && hasOrganisations() && !issuers.containsKey(claims.authority())) {
-      return unendorsed();
-    } else if (isRevoked.test(client)) {
-      return Grants.refused(Grants.REVOKED);
-    } else if (claims == null || !hasOrganisations()) {
+    if (claims == null || !hasOrganisations()) {
       // It could be any organisation's, so each one's revocation counts.
-      return access.organisations().stream()
-              .anyMatch(each -> isRevoked.test(client.within(each.name())))
+      return isRevoked.test(client)
+              || access.organisations().stream()
+                  .anyMatch(each -> isRevoked.test(client.within(each.name())))
           ? Grants.refused(Grants.REVOKED)
           : grants(client, Enrolment.NONE);
     }
-    Issuer issuer = Objects.requireNonNull(issuers.get(claims.authority()));
-    if (isRevoked.test(claims.authority())) {
+    Issuer issuer = issuers.get(claims.authority());
+    if (issuer == null) {
+      return unendorsed();
+    } else if (isRevoked.test(client)) {
+      return Grants.refused(Grants.REVOKED);
+    } else if (isRevoked.test(claims.authority())) {
       return unendorsed();
     }
     Organisation owner = issuer.organisation;

@@ -211,7 +211,9 @@ class AccessGuardTest {
 
     Grants reader = guard.ofRead(alice.id, Endorsement.decodeOrNull(alice.presented), view);
 
-    assertThat(guard.refusal(reader, now, new byte[0], CallKind.UNORDERED)).isEqualTo(write(alice));
+    assertThat(guard.refusal(reader, now, new byte[0], CallKind.UNORDERED))
+        .isEqualTo(Grants.FOREIGN);
+    assertThat(write(alice)).isEqualTo(Grants.FOREIGN);
   }
 
   @Test
