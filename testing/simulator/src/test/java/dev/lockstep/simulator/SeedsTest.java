@@ -72,6 +72,15 @@ class SeedsTest {
     assertThat(summary.failures()).isEmpty();
   }
 
+  /** It has links to f+1 replicas, and is answered once one of them has repaired its files. */
+  @Test
+  @Tag("integration")
+  void soIsOneInWhichAClientWaitsForARepair() {
+    Summary summary = run(2_892_703_328L, 2_892_703_328L, Restrictions.free().withStore());
+    assertThat(summary.runs()).isEqualTo(1);
+    assertThat(summary.failures()).isEmpty();
+  }
+
   /** The fresh seeds of the slow suites take each option alone. */
   @Test
   @Tag("slow")
