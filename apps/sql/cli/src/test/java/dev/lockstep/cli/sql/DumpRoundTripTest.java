@@ -77,7 +77,7 @@ class DumpRoundTripTest {
 
   private String tool(String name, String... arguments) throws Exception {
     List<String> command = new ArrayList<>(List.of(arguments));
-    command.add(0, PostgresInstallation.find(null).orElseThrow().bin().resolve(name).toString());
+    command.add(0, PostgresInstallation.newest().orElseThrow().bin().resolve(name).toString());
     return Programs.run(directory, command.toArray(String[]::new));
   }
 
