@@ -12,6 +12,7 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.KnownViews;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ReplicaSettings;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.network.Transports;
 import dev.lockstep.protocol.port.Actions;
@@ -139,6 +140,7 @@ public final class ServiceReplica implements AutoCloseable {
     public MeterRegistry meters;
     public String acceptedCode;
     public boolean acceptsFindings;
+    public boolean storeOnDisk;
     Function<ServiceHost, ? extends Executable> earlierCode;
     private ReplicaDirectory directory;
 
@@ -149,6 +151,7 @@ public final class ServiceReplica implements AutoCloseable {
         Executable service,
         Recoverable state) {
       this.cluster = Objects.requireNonNull(cluster, "cluster");
+      storeOnDisk = ReservedParameters.isStoreOnDisk(cluster.parameters());
       this.settings = Objects.requireNonNull(settings, "settings");
       this.credentials = Objects.requireNonNull(credentials, "credentials");
       this.service = Objects.requireNonNull(service, "service");

@@ -161,6 +161,11 @@ public interface GroupExtension {
   /** Checks a backup's service folder before a restore changes anything. */
   default void checkFiles(InputStream snapshot, Path folder) throws IOException {}
 
+  /** Whether its replicas keep their store on disk although {@code cluster.yaml} may not say so. */
+  default boolean needsStoreOnDisk() {
+    return false;
+  }
+
   /** What an operator must know before a restore, one sentence each. */
   default List<String> restoreWarnings() {
     return List.of();

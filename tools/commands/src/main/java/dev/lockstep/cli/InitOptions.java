@@ -95,6 +95,12 @@ public final class InitOptions extends PlacementOptions {
     allowsDisk = true;
   }
 
+  /** Says that it always does. */
+  public void requireStoreOnDisk() {
+    allowsDisk = true;
+    store = StoreKind.DISK;
+  }
+
   /** Whether {@code --store disk} is given. */
   public boolean isStoreOnDisk() {
     return store == StoreKind.DISK;

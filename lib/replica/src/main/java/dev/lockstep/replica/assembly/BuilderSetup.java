@@ -8,7 +8,6 @@ import dev.lockstep.api.StoredValues;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Generations;
 import dev.lockstep.config.ReplicaSettings;
-import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.config.ViewProofs;
 import dev.lockstep.crypto.ClusterVerifier;
 import dev.lockstep.crypto.ReplicaSigner;
@@ -162,7 +161,7 @@ public final class BuilderSetup implements ReplicaSetup {
 
   @Override
   public boolean isStoreOnDisk() {
-    return ReservedParameters.isStoreOnDisk(cluster.parameters());
+    return given.storeOnDisk;
   }
 
   @Override

@@ -2,7 +2,6 @@ package dev.lockstep.replica.health;
 
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.StateSize;
-import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.replica.ReplicaStatus;
 import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.replica.execution.StoredState;
@@ -39,7 +38,7 @@ public final class ReplicaWatch {
       MeterRegistry registry) {
     int self = given.settings.id();
     Object service = given.innermost();
-    onDisk = ReservedParameters.isStoreOnDisk(given.cluster.parameters());
+    onDisk = given.storeOnDisk;
     if (stored == null) {
       store = null;
     } else {

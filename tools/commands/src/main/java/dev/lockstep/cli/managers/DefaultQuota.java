@@ -2,6 +2,7 @@ package dev.lockstep.cli.managers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.api.InvocationException;
+import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.LocalReplicas;
@@ -82,7 +83,8 @@ public final class DefaultQuota {
 
   /** Prints a line if the replicas with these statuses could have a quota, and none of them has. */
   public static void remindIfNone(
-      ClusterDirectory directory, List<? extends JsonNode> statuses, PrintWriter out) {
+      ClusterDirectory directory, List<? extends JsonNode> statuses, PrintWriter out)
+      throws IOException {
     List<? extends JsonNode> sized =
         statuses.stream()
             .filter(each ->
@@ -121,8 +123,9 @@ public final class DefaultQuota {
     }
   }
 
-  private static boolean isOnDisk(ClusterDirectory directory) {
-    return ReservedParameters.isStoreOnDisk(directory.cluster().parameters());
+  private static boolean isOnDisk(ClusterDirectory directory) throws IOException {
+    return ReservedParameters.isStoreOnDisk(directory.cluster().parameters())
+        || Applications.extensionOf(directory).needsStoreOnDisk();
   }
 
   private static void set(ClusterDirectory directory, long bytes, int format)

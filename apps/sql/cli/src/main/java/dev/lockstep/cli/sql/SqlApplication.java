@@ -41,12 +41,11 @@ public final class SqlApplication implements Application {
     return isCluster(folder) || (parent != null && isCluster(parent) && !isOtherCluster);
   }
 
-  /** A replica that was killed leaves its PostgreSQL running. Each start makes a new one. */
+  /** The PostgreSQL of a replica that was killed may still be stopping. */
   @Override
   public void afterDown(Path replicaFolder) throws IOException {
-    Path database = replicaFolder.resolve("database");
-    if (owns(replicaFolder) && PostgresServer.process(database).isPresent()) {
-      PostgresServer.discard(database);
+    if (owns(replicaFolder)) {
+      PostgresServer.stop(replicaFolder.resolve("database"));
     }
   }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.NullMarked;
 /** What the core commands need to know of a replicated database. */
 @NullMarked
 final class SqlGroup implements GroupExtension, NodeProcesses {
-  /** A start loads the whole database. */
+  /** A start may have to rebuild the database. */
   static final int START_SECONDS = 600;
 
   @Override
@@ -81,6 +81,11 @@ final class SqlGroup implements GroupExtension, NodeProcesses {
   @Override
   public void copyFilesWithoutCheckpoint(Path from, Path to) throws IOException {
     SkippedCommands.write(to, SkippedCommands.read(from));
+  }
+
+  @Override
+  public boolean needsStoreOnDisk() {
+    return true;
   }
 
   @Override

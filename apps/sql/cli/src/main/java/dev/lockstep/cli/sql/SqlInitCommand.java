@@ -2,9 +2,12 @@ package dev.lockstep.cli.sql;
 
 import dev.lockstep.cli.InitOptions;
 import dev.lockstep.cli.Json;
+import dev.lockstep.cli.managers.QuotaOptions;
+import dev.lockstep.cli.options.DiskQuota;
 import dev.lockstep.cli.options.UnsupportedOptions;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.config.Units;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
@@ -111,6 +114,13 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
               + " (default: the newest that is installed here).")
   private Integer postgresql;
 
+  @Option(
+      names = "--disk",
+      paramLabel = "SIZE",
+      description =
+          "The disk space of the smallest replica, like 500GiB. The first quota is a twelfth of it, or less below 8GiB (default: the free space here, divided among the replicas).")
+  private String disk;
+
   @Mixin private InitOptions options;
 
   @Option(names = "--json", description = "Print the result as one JSON object.")
@@ -151,6 +161,8 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
     }
     String chosen = locale != null ? locale : makesServers ? "C.UTF-8" : "C";
     Limits limits = limits();
+    long quota = quota(count);
+    options.requireStoreOnDisk();
     ClusterDirectory made =
         options.create(
             "sql",
@@ -160,7 +172,7 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
                 builder.parameter(LOCALE, chosen);
               }
               builder.parameter(RULES, "6");
-              weigh(builder.faults(faults).limits(limits));
+              weigh(builder.faults(faults).limits(limits).quota(quota));
             });
     SqlClusterFile sql = file(made.cluster());
     for (int id = 0; id < databases.size(); id++) {
@@ -176,6 +188,15 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
 
   private ParameterException bad(String sentence) {
     return new ParameterException(spec.commandLine(), sentence);
+  }
+
+  /** PostgreSQL needs half as much again as the store. */
+  private long quota(int replicas) throws IOException {
+    try {
+      return DiskQuota.of(disk, options.directory(), replicas) * 2 / 3 >> 20 << 20;
+    } catch (IllegalArgumentException e) {
+      throw bad(e.getMessage());
+    }
   }
 
   private void weigh(ClusterConfig.Builder builder) {
@@ -241,6 +262,10 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
     out.printf("  lockstep sql shell %s    a prompt%n", made.path());
     out.printf(
         "  jdbc:lockstep:%s         for programs%n", made.path().toAbsolutePath().normalize());
+    out.printf(
+        "Its quota is %s; 'lockstep quota %s SIZE' changes it.%n",
+        QuotaOptions.format(ReservedParameters.quota(made.cluster().parameters()).orElseThrow()),
+        made.path());
     if (options.ownersManage()) {
       out.printf(
           "A change of the group needs the approval of %d owners.%n",

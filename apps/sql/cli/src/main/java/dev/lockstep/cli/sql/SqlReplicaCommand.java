@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
     name = "replica",
     description = {
       "Run one replica of a replicated database, until it is stopped (Ctrl-C, SIGTERM).",
-      "If its database fails, the replica rebuilds it. If the database is proved"
+      "If its database is damaged, the replica rebuilds it. If the database is proved"
           + " to differ from the others, the replica installs a copy of theirs. The"
           + " exit code is 1 if the replica stopped by itself, and 2 for bad input. A replica that"
           + " is removed from the group erases its signing key and exits with 0; started again, it"
@@ -84,10 +84,9 @@ public final class SqlReplicaCommand implements Callable<Integer> {
               PostgresEngine engine =
                   given.isPresent()
                       ? given.get().engine()
-                      : PostgresServer.start(
+                      : PostgresServer.open(
                               PostgresInstallation.require(sql.postgresql()),
                               directory.resolve("database"),
-                              0,
                               locale)
                           .engine();
               SqlReplica.Builder replica =

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Harm to the databases under the replicas, which are processes, while transactions run. The
- * replicas make them anew, and what was acknowledged is there, once.
+ * replicas start them again, and what was acknowledged is there, once.
  */
 @Tag("slow")
 @Timeout(600)
@@ -90,7 +90,7 @@ class DatabaseKillTest {
 
   @ParameterizedTest(name = "all: {0}")
   @ValueSource(booleans = {false, true})
-  void killedDatabasesAreMadeAnew(boolean all) throws Exception {
+  void killedDatabasesAreStartedAgain(boolean all) throws Exception {
     start();
     shop.startAll();
     shop.awaitHealth(() -> false);

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -35,10 +36,12 @@ final class SqlProcesses implements AutoCloseable {
 
   private final Path folder;
   private final Path directory;
+  private final List<String> javaOptions;
   private final Process[] replicas = new Process[REPLICAS_MAX];
 
   /** Makes the folder of a cluster; nothing runs yet. */
-  SqlProcesses(Path folder) throws IOException {
+  SqlProcesses(Path folder, String... javaOptions) throws IOException {
+    this.javaOptions = List.of(javaOptions);
     this.folder = folder;
     directory = folder.resolve("shop");
     Commands.Output made =
@@ -60,22 +63,24 @@ final class SqlProcesses implements AutoCloseable {
   /** Starts a replica. */
   void start(int id) throws IOException {
     List<String> command =
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx300m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            "dev.lockstep.cli.Main",
-            "replica",
-            replica(id).toString());
+        new ArrayList<>(
+            List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx300m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                "dev.lockstep.cli.Main",
+                "replica",
+                replica(id).toString()));
+    command.addAll(1, javaOptions);
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile()));
     replicas[id] = builder.start();
   }
 
-  private Path log(int id) {
+  Path log(int id) {
     return folder.resolve("replica-" + id + ".log");
   }
 
@@ -201,14 +206,10 @@ final class SqlProcesses implements AutoCloseable {
     }
   }
 
-  /** A database outlives a replica that was killed, for the next one to take up. */
+  /** The database of a killed replica takes a moment to stop. */
   private void endDatabase(int id) {
     try {
-      PostgresServer.process(replica(id).resolve("database"))
-          .ifPresent(server -> {
-            server.destroy();
-            server.onExit().orTimeout(20, TimeUnit.SECONDS).join();
-          });
+      PostgresServer.stop(replica(id).resolve("database"));
     } catch (IOException e) {
       throw new IllegalStateException(e);
     }

@@ -53,8 +53,7 @@ class SqlStatusTest {
           shop,
           "-e",
           "create table t (id int primary key, n int); insert into t values (1, 0)");
-      assertThat(Commands.run("sql", "verify", shop).out())
-          .contains("checkpoints of replicas [0, 1, 2, 3] load");
+      assertThat(Commands.run("sql", "verify", shop).out()).contains("Replicas [0, 1, 2, 3] agree");
       assertThat(Commands.run("sql", "status", shop).out()).doesNotContain("DIFFERS");
       for (int id = 0; id < 3; id++) {
         execute(servers.get(id).address(), "update t set n = " + (id + 1));

@@ -10,7 +10,6 @@ import dev.lockstep.protocol.view.View;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.message.TrialLoad;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -325,12 +323,6 @@ final class ReplicatedSqlClient implements SqlClient {
   public SqlVerification verify(boolean repair) throws SQLException {
     learnView();
     return new Verifier(this).verify(repair, deadline());
-  }
-
-  @Override
-  public SortedMap<Integer, TrialLoad> tryLoad() throws SQLException {
-    learnView();
-    return TrialLoader.run(this);
   }
 
   @Override

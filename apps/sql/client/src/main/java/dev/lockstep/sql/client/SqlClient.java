@@ -6,14 +6,12 @@ import dev.lockstep.config.ClientSettings;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.network.Endpoint;
-import dev.lockstep.sql.message.TrialLoad;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 
 /**
  * A program's connection to a replicated database: one identity, shared by any number of sessions,
@@ -114,16 +112,6 @@ public interface SqlClient extends AutoCloseable {
    * @param repair whether those that differ are to take up a copy of the others, if f+1 agree
    */
   SqlVerification verify(boolean repair) throws SQLException;
-
-  /**
-   * Has each replica load its present checkpoint into a scratch database, as it would at a start.
-   * Takes about as long as a start. The group serves meanwhile.
-   *
-   * @return by replica; none is still running
-   */
-  default SortedMap<Integer, TrialLoad> tryLoad() throws SQLException {
-    throw SqlErrors.exception("0A000", "this client makes no trial loads");
-  }
 
   /** Closes all sessions and the connections. */
   @Override

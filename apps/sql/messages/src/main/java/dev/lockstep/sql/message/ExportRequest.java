@@ -24,6 +24,8 @@ public final class ExportRequest {
   public enum Part {
     /** A statement as JDBC takes it, which may have comments and escaped question marks. */
     STATEMENT,
+    /** The same, of those that make the schema on an empty database. They come first. */
+    DEFINITION,
     /** The name and the column list of the table whose rows follow. */
     TABLE,
     /** A line for COPY. */

@@ -24,7 +24,9 @@ import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepBytes;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.reader.Release6Reader;
+import dev.lockstep.sql.server.checkpoint.Storage;
 import dev.lockstep.sql.server.checkpoint.Verification;
+import dev.lockstep.sql.server.commit.Outcomes;
 import dev.lockstep.sql.server.engine.DatabaseLocale;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
@@ -32,6 +34,7 @@ import dev.lockstep.sql.server.engine.PostgresEngine;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import dev.lockstep.sql.server.transaction.WorkspaceOwner;
 import dev.lockstep.sql.server.transaction.WorkspaceTask;
+import dev.lockstep.storage.rolling.RollingStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -100,9 +103,11 @@ class MigrationTest {
             0,
             4,
             engine,
+            Storage.of(RollingStore.onHeap(), folder),
             SqlSettings.defaults(),
             new Verification(0, 1, new byte[0], bytes -> bytes, checker),
-            observer);
+            observer,
+            new Outcomes(null, Set.of()));
     migration =
         new Migration(
             service,
@@ -188,8 +193,12 @@ class MigrationTest {
   /** Also loads the first checkpoint afterwards. */
   private void assertMigrates(Map<String, List<String>> replacements) throws Exception {
     assertThat(migrate(replacements)).isEqualTo(DONE);
+    service.damageScan().scan();
     byte[] after = checkpoint();
+    migration.onUnverified();
     migration.restore(new ByteArrayInputStream(after));
+    migration.onVerified();
+    service.damageScan().scan();
     assertThat(checkpoint()).isEqualTo(after);
     assertThat(
             ((SqlReply.PropertiesAre) SqlReply.decode(order(new SqlCommand.Properties().encode())))
@@ -367,8 +376,8 @@ class MigrationTest {
             rows(
                 "select id, ticket, \"Größe\", twice, u is null from shop.person order by id desc limit 1"))
         .isEqualTo("[[3, 110, 18, 36, false]]");
-    assertThat(rows("update note set v = 2 returning changed is null"))
-        .isEqualTo("[[false], [true]]");
+    assertThat(rows("update note set v = 2 returning id, changed is null"))
+        .contains("[1, false]", "[2, true]");
     for (Map.Entry<String, String> each :
         Map.of(
                 "insert into shop.person (name) values ('ä')",

@@ -3,24 +3,27 @@ package dev.lockstep.sql.server;
 import dev.lockstep.api.AccessControlled;
 import dev.lockstep.api.CallKind;
 import dev.lockstep.api.DirectQueries;
+import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Need;
 import dev.lockstep.api.Service;
 import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.Snapshot;
+import dev.lockstep.api.StateSize;
 import dev.lockstep.api.VaryingReplies;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ViewFollower;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.server.checkpoint.Base;
 import dev.lockstep.sql.server.checkpoint.Verification;
 import dev.lockstep.sql.server.commit.CommandNeeds;
 import dev.lockstep.sql.server.commit.OrderedCommands;
+import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.migration.MigrationLoad;
 import dev.lockstep.sql.server.migration.MigrationRefused;
 import dev.lockstep.sql.server.state.DatabaseBroken;
+import dev.lockstep.sql.server.state.ReplicatedState;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -30,6 +33,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +51,7 @@ public final class Migration
         AccessControlled,
         DirectQueries,
         ServiceWarnings,
+        StateSize,
         VaryingReplies,
         ViewFollower,
         AutoCloseable {
@@ -126,7 +132,7 @@ public final class Migration
     }
     try {
       if (service.isBroken()) {
-        return new SqlReply.Broken(host.self()).encode();
+        throw SqlService.stop();
       } else if (isEarlier(command)) {
         return earlier().executeOrdered(command, context);
       }
@@ -136,15 +142,15 @@ public final class Migration
           .encode();
     } catch (RefusedException e) {
       return OrderedCommands.malformed(e).encode();
-    } catch (IOException | SQLException | RuntimeException e) {
+    } catch (IOException | SQLException | RefusedSql | RuntimeException e) {
       service.onBroken(new DatabaseBroken("the migration failed on this replica", e));
-      return new SqlReply.Broken(host.self()).encode();
+      throw SqlService.stop();
     }
   }
 
   /** Both databases may be in one engine, so the earlier one is put into files first. */
   private SqlReply migrate(SqlCommand.Migrate command, MessageContext context)
-      throws IOException, SQLException {
+      throws IOException, SQLException, RefusedSql {
     if (!service.isCommon(command.locale(), context.instance())) {
       return Verification.NO_COMMON_LOCALE;
     }
@@ -203,6 +209,31 @@ public final class Migration
   }
 
   @Override
+  public long stateBytes() {
+    return service.stateBytes();
+  }
+
+  @Override
+  public OptionalLong quotaBytes() {
+    return service.quotaBytes();
+  }
+
+  @Override
+  public OptionalInt quotaFormat() {
+    return isDone ? service.quotaFormat() : OptionalInt.empty();
+  }
+
+  @Override
+  public void setQuotaApprovals(ManagedService.Approvals approvals) {
+    service.setQuotaApprovals(approvals);
+  }
+
+  @Override
+  public String quotaRemedy() {
+    return service.quotaRemedy();
+  }
+
+  @Override
   public Snapshot snapshot() {
     if (service.isBroken()) {
       throw new IllegalStateException("the database does not work, so there is no state");
@@ -214,7 +245,7 @@ public final class Migration
   public void restore(InputStream content) throws IOException {
     DataInputStream in = new DataInputStream(new BufferedInputStream(content));
     in.mark(Integer.BYTES);
-    boolean isMigrated = in.readInt() >= Base.FORMAT;
+    boolean isMigrated = in.readInt() >= ReplicatedState.FORMAT;
     in.reset();
     if (isMigrated) {
       closeEarlier();

@@ -15,6 +15,7 @@ import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.sql.message.SessionMessage;
+import dev.lockstep.sql.server.checkpoint.Storage;
 import dev.lockstep.sql.server.checkpoint.Verification;
 import dev.lockstep.sql.server.commit.Outcomes;
 import dev.lockstep.sql.server.commit.SkippedCommands;
@@ -22,6 +23,7 @@ import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.session.SessionPort;
 import dev.lockstep.sql.server.session.SessionRights;
 import dev.lockstep.sql.server.session.SqlEndpoint;
+import dev.lockstep.sql.server.state.DatabaseBroken;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -77,8 +79,7 @@ public final class SqlReplica implements AutoCloseable {
 
   private final Engine engine;
   private final Set<String> skipped;
-  private final SqlService service;
-  private final Function<ServiceHost, Migration> migrating;
+  private SqlService service;
   private volatile Migration migrationOrNull;
   private final ServiceReplica replica;
   private final SqlEndpoint endpoint;
@@ -87,7 +88,7 @@ public final class SqlReplica implements AutoCloseable {
   private final CompletableFuture<Ending> ending = new CompletableFuture<>();
   private boolean released;
 
-  private SqlReplica(Builder builder) throws IOException, SQLException {
+  private SqlReplica(Builder builder) throws IOException {
     ClusterConfig cluster = builder.cluster;
     int id = builder.settings.id();
     engine = builder.engine;
@@ -136,35 +137,38 @@ public final class SqlReplica implements AutoCloseable {
             ending.complete(new Ending(Ending.Kind.STOPPED, reason));
           }
         };
-    service =
-        new SqlService(
-            id,
-            cluster.view().size(),
-            engine,
-            builder.sql,
-            verification,
-            observer,
-            new Outcomes(builder.settings.data().orElse(null), builder.skipped));
-    migrating =
-        host ->
-            builder.earlierOrNull == null
-                ? null
-                : new Migration(
-                    service,
-                    builder.earlierOrNull,
-                    new EarlierDatabase.Host(
-                        id,
-                        cluster.view().size(),
-                        cluster.view().faults(),
-                        clusterAt,
-                        checker,
-                        builder.settings.data(),
-                        host.directory(),
-                        skipped,
-                        observer));
+
+    Function<ServiceHost, Service> hosted =
+        host -> {
+          host(host, builder, verification, observer);
+          if (builder.earlierOrNull == null) {
+            return service;
+          }
+          migrationOrNull =
+              new Migration(
+                  service,
+                  builder.earlierOrNull,
+                  new EarlierDatabase.Host(
+                      id,
+                      cluster.view().size(),
+                      cluster.view().faults(),
+                      clusterAt,
+                      checker,
+                      builder.settings.data(),
+                      host.directory(),
+                      skipped,
+                      observer));
+          return migrationOrNull;
+        };
     ReplicaDirectory folder = builder.folderOrNull;
     List<CertifiedView> views = folder == null ? List.of() : folder.views().chain();
     View known = views.isEmpty() ? cluster.view() : views.get(views.size() - 1).view();
+    ServiceReplica.Builder inner =
+        folder == null
+            ? ServiceReplica.hosting(cluster, builder.settings, builder.credentials, hosted)
+            : ServiceReplica.hosting(folder, hosted);
+    inner.another(null).interceptor(builder.interceptor); // there is only one database
+    inner.storeOnDisk |= builder.earlierOrNull != null; // whose cluster.yaml cannot say so
     SessionRights rights = new SessionRights(known);
     endpoint = new SqlEndpoint(service.workspaces(), verification, rights, builder.answersPass);
     verification.sendTo(endpoint::send);
@@ -173,11 +177,6 @@ public final class SqlReplica implements AutoCloseable {
             cluster, builder.settings, builder.credentials, endpoint, builder.sessionPort);
     try {
       port.follow(known);
-      ServiceReplica.Builder inner =
-          folder == null
-              ? ServiceReplica.hosting(cluster, builder.settings, builder.credentials, this::hosted)
-              : ServiceReplica.hosting(folder, this::hosted);
-      inner.another(null).interceptor(builder.interceptor); // there is only one database
       replica = builder.first ? inner.firstStart().start() : inner.start();
       rights.follow(replica);
       started.complete(replica);
@@ -196,18 +195,27 @@ public final class SqlReplica implements AutoCloseable {
             CompletableFuture.delayedExecutor(GRACE_SECONDS, TimeUnit.SECONDS));
   }
 
-  private Service hosted(ServiceHost host) {
-    if (!skipped.isEmpty()) {
-      try {
-        SkippedCommands.write(host.directory(), skipped); // where backups find them
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+  private void host(
+      ServiceHost host, Builder builder, Verification verification, SqlService.Observer observer) {
+    try {
+      SkippedCommands.write(host.directory(), skipped); // where backups find them
+      service =
+          new SqlService(
+              host.replica(),
+              builder.cluster.view().size(),
+              engine,
+              Storage.of(host.store(), host.directory()),
+              builder.sql,
+              verification,
+              observer,
+              new Outcomes(builder.settings.data().orElse(null), skipped));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (SQLException e) {
+      throw new DatabaseBroken("the database of replica " + host.replica() + " cannot be used", e);
     }
     service.hostOn(host);
     host.runInBackground(this::followViews);
-    migrationOrNull = migrating.apply(host);
-    return migrationOrNull == null ? service : migrationOrNull;
   }
 
   private void closeServices() {
@@ -323,18 +331,19 @@ public final class SqlReplica implements AutoCloseable {
     }
 
     /**
-     * Empties the database and starts the replica. The engine is the replica's from here on, also
-     * if it does not start.
+     * Starts the replica. The engine is the replica's from here on, also if it does not start.
      *
      * @throws IOException with a sentence, if the replica or its database cannot start
      */
     public SqlReplica start() throws IOException {
       try {
         return new SqlReplica(this);
-      } catch (SQLException e) {
+      } catch (DatabaseBroken e) {
+        if (engine.isDamage(e)) {
+          engine.discard();
+        }
         engine.close();
-        throw new IOException(
-            "the database of replica " + settings.id() + " cannot be used: " + e.getMessage(), e);
+        throw new IOException(e.getMessage(), e);
       } catch (IOException | RuntimeException e) {
         engine.close();
         throw e;

@@ -3,12 +3,15 @@ package dev.lockstep.sql.server;
 import dev.lockstep.api.AccessControlled;
 import dev.lockstep.api.CallKind;
 import dev.lockstep.api.DirectQueries;
+import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Need;
 import dev.lockstep.api.Service;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.Snapshot;
+import dev.lockstep.api.StateSize;
+import dev.lockstep.api.StoreQuota;
 import dev.lockstep.api.VaryingReplies;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ViewFollower;
@@ -16,13 +19,13 @@ import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.server.checkpoint.Base;
-import dev.lockstep.sql.server.checkpoint.TrialLoads;
+import dev.lockstep.sql.server.checkpoint.DamageScan;
+import dev.lockstep.sql.server.checkpoint.Storage;
 import dev.lockstep.sql.server.checkpoint.Verification;
 import dev.lockstep.sql.server.commit.CommandNeeds;
-import dev.lockstep.sql.server.commit.LoadedCheckpoint;
 import dev.lockstep.sql.server.commit.OrderedCommands;
 import dev.lockstep.sql.server.commit.Outcomes;
+import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.migration.MigrationLoad;
@@ -34,20 +37,14 @@ import dev.lockstep.sql.server.state.ReplicatedState;
 import dev.lockstep.sql.server.state.UnreproducibleException;
 import dev.lockstep.sql.server.transaction.SpeculationBudget;
 import dev.lockstep.sql.server.transaction.Workspaces;
-import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,19 +53,19 @@ import org.slf4j.LoggerFactory;
  * Workspaces}, and keeps what the group knows of its databases. All methods belong to the service's
  * thread.
  *
- * <p>Its replies vary, with the engine's messages and while a database is broken. {@link Outcomes}
- * and {@link Verification} compare what counts.
+ * <p>Its replies vary with the engine's messages. {@link Outcomes} and {@link Verification} compare
+ * what counts.
  */
 public final class SqlService
     implements Service,
         AccessControlled,
         DirectQueries,
         ServiceWarnings,
+        StateSize,
         VaryingReplies,
         ViewFollower,
         AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SqlService.class);
-  private static final long TRIAL_BYTES_MIN = 64L << 20;
 
   /** What happens to a replica's database that the replica cannot mend by itself. */
   public interface Observer {
@@ -88,7 +85,7 @@ public final class SqlService
   }
 
   private final int self;
-  private final int replicas;
+
   private final Database database;
   private final Workspaces workspaces;
   private final Verification verification;
@@ -96,12 +93,7 @@ public final class SqlService
 
   private final OrderedCommands commands;
   private final Outcomes outcomes;
-  private final SqlSettings settings;
-  private final TrialLoads trials;
-
-  private Supplier<Path> trialFolder = () -> Path.of(System.getProperty("java.io.tmpdir"), "trial");
-  private Supplier<LoadedCheckpoint> keeping = () -> null;
-  private volatile LoadedCheckpoint loadedOrNull;
+  private final Storage storage;
 
   /** The view that has ordered the present batch, and its members. */
   private View viewOrNull;
@@ -113,37 +105,25 @@ public final class SqlService
   private volatile long commandsDone;
 
   /**
-   * Takes a database over, and empties it: its content comes from the group's order.
+   * Takes a database over. Its content comes from the group's order.
    *
    * @param self number of this replica
    * @param replicas how many there are, numbered from 0
    * @throws SQLException if the database does not work, or is somebody else's
    */
-  public SqlService(
-      int self,
-      int replicas,
-      Engine engine,
-      SqlSettings settings,
-      Verification verification,
-      Observer observer)
-      throws SQLException {
-    this(self, replicas, engine, settings, verification, observer, new Outcomes(null, Set.of()));
-  }
-
   SqlService(
       int self,
       int replicas,
       Engine engine,
+      Storage storage,
       SqlSettings settings,
       Verification verification,
       Observer observer,
       Outcomes outcomes)
       throws SQLException {
     this.outcomes = outcomes;
-    this.settings = settings;
-
+    this.storage = storage;
     this.self = self;
-    this.replicas = replicas;
     this.verification = verification;
     this.observer = observer;
     database = new Database(engine);
@@ -160,13 +140,11 @@ public final class SqlService
 
     members = Members.numbered(replicas, verification.faults());
 
+    engine.control().majorVersion(); // refuses one that is not supported
     database.setLocale(engine.control().locale());
-    trials =
-        new TrialLoads(
-            self, engine.control().majorVersion(), database.locale(), this::load, this::onError);
     commands =
         new OrderedCommands(
-            self, members, workspaces, settings, verification, outcomes, new Running());
+            self, members, workspaces, storage, verification, outcomes, new Running());
   }
 
   Workspaces workspaces() {
@@ -182,7 +160,14 @@ public final class SqlService
     if (!broken) {
       broken = true;
       LOG.error("replica {}: {}", self, e.getMessage(), e);
+      discardIfDamaged(e);
       observer.onBroken(e.getMessage());
+    }
+  }
+
+  private void discardIfDamaged(Throwable failure) {
+    if (database.engine().isDamage(failure)) {
+      commands.kept().discard();
     }
   }
 
@@ -206,7 +191,6 @@ public final class SqlService
     }
   }
 
-  /** A direct query starts a trial load, which costs as much as a restart. */
   @Override
   public List<Need> needs(byte[] command, CallKind kind) {
     return kind == CallKind.DIRECT ? List.of(Need.all(Need.WRITE)) : CommandNeeds.of(command);
@@ -214,24 +198,27 @@ public final class SqlService
 
   @Override
   public byte[] executeOrdered(byte[] command, MessageContext context) {
-    Base.Entry entry = new Base.Entry(command, context, context.random().nextLong());
-    if (broken) {
-      return broken().encode();
-    }
     try {
-      if (loadedOrNull() != null) {
-        loadedOrNull.beginIfNew(commandsDone, this::present);
+      if (!broken) {
+        return storage.quota().isCommand(command, context)
+            ? storage.quota().execute(command, true, kept -> commands.state().quota = kept)
+            : commands.order(command, context, members).encode();
       }
-      return commands.order(new Base.Executed(entry, 0, -1), members, false).encode();
     } catch (DatabaseBroken e) {
       onBroken(e);
-      return broken().encode();
     } catch (UnreproducibleException e) {
       broken = true;
       LOG.error("replica {}: {}", self, e.getMessage());
       observer.onStopped(e.getMessage());
-      return broken().encode();
+    } finally {
+      commandsDone = commands.state().commands;
     }
+    throw stop();
+  }
+
+  /** Any reply would count as an execution that has written nothing to the store. */
+  static InternalError stop() {
+    return new InternalError("its database does not work");
   }
 
   private final class Running implements OrderedCommands.Host {
@@ -248,21 +235,6 @@ public final class SqlService
     public SqlReply repair(SqlCommand.Repair repair) {
       return SqlService.this.repair(repair);
     }
-
-    @Override
-    public void onExecuted(Base.Executed command) {
-      commandsDone = commands.state().commands;
-      if (loadedOrNull != null) {
-        loadedOrNull.add(command, members);
-      }
-    }
-  }
-
-  private LoadedCheckpoint loadedOrNull() {
-    if (loadedOrNull == null) {
-      loadedOrNull = keeping.get();
-    }
-    return loadedOrNull;
   }
 
   /** Says something that no replica says whose database works. */
@@ -280,7 +252,9 @@ public final class SqlService
       return broken().encode();
     }
     try {
-      return commands.ask(query).encode();
+      return storage.quota().isCommand(query, context)
+          ? storage.quota().execute(query, false, _ -> {})
+          : commands.ask(query).encode();
     } catch (RefusedException e) {
       return failed("08P01", e.getMessage()).encode();
     } catch (DatabaseBroken e) {
@@ -318,87 +292,63 @@ public final class SqlService
       byte[] digest = database.locale().bytes();
       return new ByteWriter().bytes(digest).bytes(verification.signLocale(digest)).toByteArray();
     }
-    return query.length == Long.BYTES
-        ? trials.ask(ByteBuffer.wrap(query).getLong(), this::present).encode()
-        : null;
+    return null;
   }
 
   @Override
   public List<String> warnings() {
-    List<String> warnings = new ArrayList<>();
-    if (verification.fingerprints().differ()) {
-      warnings.add(SqlReplica.DIFFERS);
-    }
-    warnings.addAll(trials.warnings());
-    return warnings;
+    return verification.fingerprints().differ() ? List.of(SqlReplica.DIFFERS) : List.of();
   }
 
-  /** Lets it compare fingerprints with its peers and make trial loads. Call it before the start. */
-  public void hostOn(ServiceHost host) {
-    keepIn(host::directory, TRIAL_BYTES_MIN);
-    host.runInBackground(() -> {
-      openTrials();
-
-      verification.fingerprints().watch(host, workspaces::isVerified, () -> members);
-    });
+  /** Lets it compare fingerprints with its peers and scan its tables. Call it before the start. */
+  void hostOn(ServiceHost host) {
+    host.runInBackground(
+        () -> verification.fingerprints().watch(host, workspaces::isVerified, () -> members));
+    host.runInBackground(damageScan()::watch);
   }
 
-  /** Gives it a folder. */
-  void keepIn(Supplier<Path> place, long trialBytesMin) {
-    trialFolder = () -> place.get().resolve("trial");
-    keeping = () -> new LoadedCheckpoint(place.get().resolve("loadable"), trialBytesMin);
+  DamageScan damageScan() {
+    return new DamageScan(self, database, commands.kept(), this::onBroken);
   }
 
-  void openTrials() {
-    trials.open(trialFolder.get());
+  @Override
+  public long stateBytes() {
+    return StoreQuota.used(storage.store());
   }
 
-  /** Loads a checkpoint into a service of its own on another engine. Any thread. */
-  private void load(Engine engine, Path checkpoint) throws IOException, SQLException {
-    Observer silent =
-        new Observer() {
-          @Override
-          public void onBroken(String reason) {
-            // The restore fails.
-          }
+  @Override
+  public OptionalLong quotaBytes() {
+    return storage.quota().bytes();
+  }
 
-          @Override
-          public void onDiverged(String reason) {
-            // It makes no digests, so it finds no difference.
-          }
-        };
-    try (SqlService trial =
-            new SqlService(
-                self,
-                replicas,
-                engine,
-                settings,
-                verification.another(),
-                silent,
-                outcomes.withoutFile());
-        InputStream in = new BufferedInputStream(Files.newInputStream(checkpoint))) {
+  @Override
+  public OptionalInt quotaFormat() {
+    return storage.quota().format();
+  }
 
-      trial.database.setLocale(database.locale());
-      trial.restore(in);
+  @Override
+  public void setQuotaApprovals(ManagedService.Approvals approvals) {
+    storage.quota().setApprovals(approvals);
+  }
 
-      TrialLoads.requireSame(trial.snapshot(), checkpoint);
-    }
+  @Override
+  public void setFirstQuota(long bytes) {
+    storage.quota().setFirst(bytes);
+  }
+
+  @Override
+  public String quotaRemedy() {
+    return "Delete rows, or raise the quota with 'lockstep quota'.";
   }
 
   // ---- state --------------------------------------------------------------------------------
 
   @Override
   public Snapshot snapshot() {
-    if (loadedOrNull != null && loadedOrNull.onCheckpoint()) {
-      trials.ask(
-          ThreadLocalRandom.current().nextLong(),
-          () -> {
-            loadedOrNull.onTrial(commandsDone);
-            return present();
-          },
-          loadedOrNull::onLoaded);
+    if (broken) {
+      throw new IllegalStateException("the database does not work, so there is no state");
     }
-    return present();
+    return commands.snapshot();
   }
 
   /** Whether its database has failed. */
@@ -420,7 +370,7 @@ public final class SqlService
    * Takes over what an {@link EarlierDatabase} had. It is suspended, and stays so if this fails.
    */
   void adopt(MigrationLoad load, SqlCommand.RecordLocale locale)
-      throws IOException, SQLException, MigrationRefused {
+      throws IOException, SQLException, RefusedSql, MigrationRefused {
     ReplicatedState state = new ReplicatedState(members);
     state.locale = locale.digest();
     load.into(database, state);
@@ -428,26 +378,13 @@ public final class SqlService
     commandsDone = state.commands;
   }
 
-  private Snapshot present() {
-    if (broken) {
-      throw new IllegalStateException("the database does not work, so there is no state");
-    }
-    try {
-      return commands.snapshot();
-    } catch (DatabaseBroken e) {
-      onBroken(e);
-      throw e;
-    }
-  }
-
   @Override
   public void restore(InputStream content) throws IOException {
     try {
-      if (loadedOrNull() == null) {
-        commands.restore(new DataInputStream(content));
-      } else {
-        trials.note(loadedOrNull.restore(content, commands));
-      }
+      commands.restore(new DataInputStream(content));
+    } catch (IOException e) {
+      discardIfDamaged(e);
+      throw e;
     } catch (DatabaseBroken e) {
       onBroken(e);
       throw new IOException(e.getMessage(), e);
@@ -460,23 +397,24 @@ public final class SqlService
 
   @Override
   public void onUnverified() {
-    workspaces.setVerified(false);
+    commands.setVerified(false);
   }
 
   @Override
   public void onVerified() {
-    workspaces.setVerified(true);
+    try {
+      commands.setVerified(true);
+    } catch (DatabaseBroken e) {
+      onBroken(e);
+    }
   }
 
   /** Ends all transactions. The engine stays open. */
   @Override
   public void close() {
-    trials.close();
+
     workspaces.close();
     verification.close();
     outcomes.close();
-    if (loadedOrNull != null) {
-      loadedOrNull.close();
-    }
   }
 }

@@ -3,25 +3,14 @@ package dev.lockstep.sql.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.lockstep.api.MessageContext;
-import dev.lockstep.api.Snapshot;
-import dev.lockstep.services.command.RefusedException;
-import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.server.checkpoint.Base;
-import dev.lockstep.sql.server.checkpoint.Verification;
 import dev.lockstep.sql.server.determinism.Plan;
-import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.state.Definition;
 import dev.lockstep.sql.server.state.Footprint;
 import dev.lockstep.sql.server.state.Members;
 import dev.lockstep.sql.server.state.ReplicatedState;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -31,25 +20,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Neither a client nor a replica gets SQL past the planner and into another's engine. */
 @Tag("integration")
 class BreakOutTest {
-  private Engine engine;
-  private SqlService service;
-  private LoneCommittee committee;
+  private LoneReplica replica;
 
   @BeforeEach
   void start() throws Exception {
-    engine = Scratch.engine();
-    service =
-        TestServices.on(
-            engine,
-            new Verification(
-                0, 1, new byte[1], bytes -> bytes, (replica, bytes, signature) -> true));
-    committee = new LoneCommittee(service, this::order);
+    replica = LoneReplica.start(null);
   }
 
   @AfterEach
   void end() {
-    service.close();
-    engine.close();
+    if (replica != null) {
+      replica.close();
+      assertThat(replica.stops).isEmpty();
+    }
   }
 
   @ParameterizedTest
@@ -62,8 +45,8 @@ class BreakOutTest {
         "SELECT 1 \uD840\uDC00$$; CREATE SCHEMA hidden; -- $$"
       })
   void aClientHidesNothingWhereTheEngineWouldFindIt(String sql) throws Exception {
-    committee.run(sql);
-    assertThat(engine.schemas()).doesNotContain("hidden");
+    replica.run(sql);
+    assertThat(replica.engine.schemas()).doesNotContain("hidden");
   }
 
   /** A state is taken up before others have vouched for it. */
@@ -77,13 +60,10 @@ class BreakOutTest {
     ReplicatedState forged = new ReplicatedState(Members.numbered(4, 1));
     forged.define(
         new Definition("", sql, "", Map.of(), new Plan.Circumstances(0, 0)), Footprint.LASTING);
-    Base base = new Base(forged.encode(), engine.begin("", Engine.Patience.SHORT), List.of());
-    byte[] state = bytes(base.snapshot());
-    base.retire();
+    byte[] state = replica.checkpointOf(forged.snapshot());
 
-    assertThatThrownBy(() -> service.restore(new ByteArrayInputStream(state)))
-        .isInstanceOf(IOException.class);
-    assertThat(engine.schemas()).doesNotContain("hidden");
+    assertThatThrownBy(() -> replica.restore(state)).isInstanceOf(IOException.class);
+    assertThat(replica.engine.schemas()).doesNotContain("hidden");
   }
 
   @ParameterizedTest
@@ -94,25 +74,10 @@ class BreakOutTest {
         "TRUNCATE TABLE t"
       })
   void whatAClientHasDefinedIsTakenUp(String sql) throws Exception {
-    committee.run("CREATE TABLE t (v INT PRIMARY KEY)");
-    assertThat(committee.run(sql)).isInstanceOf(SqlReply.Result.class);
-    byte[] state = bytes(service.snapshot());
-    service.restore(new ByteArrayInputStream(state));
-    assertThat(bytes(service.snapshot())).isEqualTo(state);
-  }
-
-  private static byte[] bytes(Snapshot snapshot) throws Exception {
-    try (snapshot) {
-      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-      snapshot.writeTo(bytes);
-      return bytes.toByteArray();
-    }
-  }
-
-  private SqlReply order(SqlCommand command) throws RefusedException {
-
-    MessageContext context =
-        new MessageContext(new MessageContext.BatchContext(1, 0, 0, 1, 0), new UUID(1, 2), 1, 1, 0);
-    return SqlReply.decode(service.executeOrdered(command.encode(), context));
+    replica.run("CREATE TABLE t (v INT PRIMARY KEY)");
+    assertThat(replica.run(sql)).isInstanceOf(SqlReply.Result.class);
+    byte[] state = replica.checkpoint();
+    replica.restore(state);
+    assertThat(replica.checkpoint()).isEqualTo(state);
   }
 }

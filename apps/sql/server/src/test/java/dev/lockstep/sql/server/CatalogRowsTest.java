@@ -69,6 +69,7 @@ class CatalogRowsTest {
             .as(line)
             .isEqualTo(database.sequences().states());
         replica.engine.control().objects();
+        replica.engine.control().shapes();
         assertThat(followed)
             .as(line)
             .containsExactlyInAnyOrderElementsOf(KnownCatalog.of(replica.engine));

@@ -8,17 +8,12 @@ import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.server.checkpoint.Verification;
 import dev.lockstep.sql.server.engine.DatabaseLocale;
-import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -269,43 +264,6 @@ class LoadabilityTest {
       assertThat(replica.definitions()).endsWith(change);
     }
     assertLoadsAsItIs();
-  }
-
-  @Test
-  void aCheckpointThatDoesNotLoadIsRebuiltFromTheLastOneThatDid() throws Exception {
-    Engine postgres = Scratch.engine();
-    AtomicBoolean fails = new AtomicBoolean();
-    Engine engine =
-        (Engine)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {Engine.class},
-                (proxy, method, arguments) -> {
-                  if (method.getName().equals("loader") && fails.getAndSet(false)) {
-                    throw new SQLException("a row does not load");
-                  }
-                  return method.invoke(postgres, arguments);
-                });
-    try (LoneReplica other = new LoneReplica(engine, null, Set.of())) {
-      other.service.keepIn(() -> folder.resolve("kept"), Long.MAX_VALUE);
-      other.run(
-          "create table t (id int primary key, note text)",
-          "insert into t values (1, 'needle')",
-          "create table later (id int)");
-      byte[] checkpoint = other.checkpoint();
-      fails.set(true);
-      other.restore(checkpoint);
-      assertThat(other.checkpoint()).isEqualTo(checkpoint);
-      assertThat(other.service.warnings()).singleElement().asString().contains("does not load");
-      byte[] forged =
-          new String(checkpoint, StandardCharsets.ISO_8859_1)
-              .replace("needle", "noodle")
-              .getBytes(StandardCharsets.ISO_8859_1);
-      fails.set(true);
-      assertThatThrownBy(() -> other.restore(forged))
-          .as("a state that the kept commands do not give")
-          .isInstanceOf(IOException.class);
-    }
   }
 
   private static SqlCommand locale(int signatures) {

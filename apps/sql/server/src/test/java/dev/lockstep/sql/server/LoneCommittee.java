@@ -52,7 +52,7 @@ final class LoneCommittee {
 
   private final SqlService service;
   private final Order order;
-  private long transaction = 1000;
+  long transaction = 1000;
   private int attempt;
 
   LoneCommittee(SqlService service, Order order) {

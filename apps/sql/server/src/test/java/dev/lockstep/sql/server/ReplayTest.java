@@ -9,8 +9,6 @@ import dev.lockstep.sql.server.commit.SkippedCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -36,8 +34,8 @@ class ReplayTest {
     return replica;
   }
 
-  /** Only the first run finds a key free. Returns its checkpoint. */
-  private byte[] acknowledgeWhatCannotBeRepeated() throws Exception {
+  /** Only the first run finds a key free. */
+  private void acknowledgeWhatCannotBeRepeated() throws Exception {
     try (LoneReplica first = started()) {
       first.alter("delete from t");
       colliding =
@@ -45,7 +43,6 @@ class ReplayTest {
       first.order(colliding);
       insert = LoneCommittee.commitOf(first.committee.lead("insert into t values (2, 0)", 1000));
       first.order(insert);
-      return first.checkpoint();
     }
   }
 
@@ -85,24 +82,6 @@ class ReplayTest {
       skipping.order(insert);
       assertThat(skipping.rows("select v from t order by id")).isEqualTo("[[10], [0]]");
       assertThat(skipping.stops).isEmpty();
-    }
-  }
-
-  @Test
-  void aCheckpointWhoseCommandsGiveOtherRowsIsNotTakenUp() throws Exception {
-    byte[] checkpoint = acknowledgeWhatCannotBeRepeated();
-    List<String> messages = new ArrayList<>();
-    try (LoneReplica other = LoneReplica.start(null)) {
-      assertThatThrownBy(() -> other.restore(checkpoint))
-          .satisfies(e -> messages.add(e.getMessage()));
-    }
-
-    try (LoneReplica skipping = LoneReplica.start(null, commandIn(messages.get(0)));
-        LoneReplica unaware = LoneReplica.start(null)) {
-      skipping.restore(checkpoint);
-      assertThat(skipping.rows("select v from t order by id")).isEqualTo("[[10], [0]]");
-      assertThatThrownBy(() -> unaware.restore(skipping.checkpoint()))
-          .hasMessageContaining(SkippedCommands.FILE);
     }
   }
 

@@ -109,7 +109,7 @@ class SameEverywhereTest {
   private void assertTheSame(Engine engine, String statements) throws Exception {
     String rows = start(engine, statements);
     assertThat(start(engine, statements)).as("the rows of another replica").isEqualTo(rows);
-    execute("CREATE SCHEMA later"); // from a definition on, a checkpoint has rows and no commands
+
     replica.restore(replica.checkpoint());
     assertThat(rows(engine)).as("the rows of its checkpoint").isEqualTo(rows);
   }

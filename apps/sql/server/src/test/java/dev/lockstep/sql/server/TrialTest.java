@@ -2,15 +2,12 @@ package dev.lockstep.sql.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.api.Snapshot;
 import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.server.commit.Publication;
-import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -147,28 +144,5 @@ class TrialTest {
     assertThat(replica.define("CREATE SEQUENCE s", "ALTER TABLE t ADD n int"))
         .isInstanceOf(SqlReply.Committed.class);
     assertThat(replica.definitions()).hasSize(4);
-  }
-
-  @Test
-  void aCheckpointWaitsForAnOpenDefinitionAndKeepsNoLock() throws Exception {
-    replica.run("INSERT INTO t VALUES (1)");
-    byte[] before = replica.checkpoint();
-    Snapshot snapshot = replica.service.snapshot();
-    SqlCommand commit = LoneCommittee.commitOf(replica.committee.lead("TRUNCATE t", BYTES));
-    FutureTask<byte[]> during =
-        new FutureTask<>(() -> {
-          ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-          try (snapshot) {
-            snapshot.writeTo(bytes);
-          }
-          return bytes.toByteArray();
-        });
-    Thread.ofPlatform().start(during);
-    Thread.sleep(500);
-
-    assertThat(during).isNotDone();
-    assertThat(replica.order(commit)).isInstanceOf(SqlReply.Committed.class);
-    assertThat(during.get()).isEqualTo(before);
-    assertThat(count()).isEqualTo("[[0]]");
   }
 }

@@ -3,15 +3,11 @@ package dev.lockstep.sql.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.api.MessageContext;
-import dev.lockstep.api.Snapshot;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.server.checkpoint.Verification;
-import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.state.Members;
 import dev.lockstep.sql.server.state.TransactionKey;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Map;
@@ -32,27 +28,29 @@ class UnverifiedStateTest {
   private static final long TRANSACTION = 5;
 
   private final BlockingQueue<SessionMessage.Digest> digests = new LinkedBlockingQueue<>();
-  private final Verification verification =
-      new Verification(0, 1, new byte[0], bytes -> bytes, (id, bytes, signature) -> true);
-  private Engine engine;
+  private LoneReplica replica;
+  private Verification verification;
   private SqlService service;
   private byte[] genuine;
   private byte[] forged;
 
   @BeforeEach
   void start() throws SQLException, IOException {
-    engine = Scratch.engine();
-    service = TestServices.on(engine, verification);
+    replica = LoneReplica.start(null);
+    service = replica.service;
+    verification = replica.verification;
     verification.sendTo((client, digest) -> digests.add(digest));
     genuine = stateAfter("CREATE TABLE t (id INT PRIMARY KEY)");
     forged = stateAfter("DROP TABLE t", "CREATE TABLE invented (id INT PRIMARY KEY)");
-    install(forged);
+    replica.install(forged);
   }
 
   @AfterEach
   void end() {
-    service.close();
-    engine.close();
+    if (replica != null) {
+      replica.close();
+      assertThat(replica.stops).isEmpty();
+    }
   }
 
   private void order(SqlCommand command) {
@@ -65,21 +63,12 @@ class UnverifiedStateTest {
     for (String sql : statements) {
       order(LoneCommittee.definitions(service, sql));
     }
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (Snapshot snapshot = service.snapshot()) {
-      snapshot.writeTo(bytes);
-    }
-    return bytes.toByteArray();
-  }
-
-  private void install(byte[] state) throws IOException {
-    service.onUnverified();
-    service.restore(new ByteArrayInputStream(state));
+    return replica.checkpoint();
   }
 
   @Test
   void aCommitteeGetsNoResultBeforeVerification() throws Exception {
-    install(genuine);
+    replica.install(genuine);
     assertThat(query().state()).isEqualTo(SessionMessage.State.AGAIN);
 
     service.onVerified();
@@ -93,7 +82,7 @@ class UnverifiedStateTest {
   /** Later commands may overwrite forged rows, so that the state is verified after all. */
   @Test
   void aReadSnapshotOfAnUnverifiedStateIsNeverUsed() throws Exception {
-    install(genuine);
+    replica.install(genuine);
     order(new SqlCommand.Pin(TRANSACTION, SqlCommand.Pin.SNAPSHOT));
     service.onVerified();
 
@@ -105,7 +94,7 @@ class UnverifiedStateTest {
   @Test
   void noDigestIsSigned() throws Exception {
     order(new SqlCommand.Verify());
-    install(genuine);
+    replica.install(genuine);
     service.onVerified();
     order(new SqlCommand.Verify());
     assertThat(digests.take().report()).contains("public.t").doesNotContain("invented");

@@ -7,6 +7,7 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.ReplicaSettings;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.crypto.ClientAuthority;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.network.Endpoint;
@@ -98,14 +99,15 @@ public final class LocalSqlCluster implements AutoCloseable {
     engines = new Engine[n];
     starts = new int[n];
     sessionPorts = new int[n];
-    config =
+    ClusterConfig onHeap =
         ClusterConfig.builder("local-sql")
             .local(keys)
-            .quota(0)
+            .quota(settings.quota)
             .faults(settings.faults)
             .limits(settings.limits)
             .checkpointPeriod(settings.checkpointPeriod)
             .build();
+    config = ReservedParameters.withStoreOnDisk(onHeap, settings.folderOrNull != null);
     try {
       for (int id = 0; id < n; id++) {
         lies.add(UnaryOperator.identity());
@@ -216,6 +218,7 @@ public final class LocalSqlCluster implements AutoCloseable {
     private SqlSettings sql = SqlSettings.defaults();
     private Limits limits = limits();
     private long checkpointPeriod = 1_000;
+    private long quota;
     private Path folderOrNull;
 
     private Builder() {}
@@ -266,6 +269,12 @@ public final class LocalSqlCluster implements AutoCloseable {
       return this;
     }
 
+    /** The size beyond which the database does not grow; 0, the default, for none. */
+    public Builder quota(long bytes) {
+      quota = bytes;
+      return this;
+    }
+
     /** Instances between two checkpoints of one replica. */
     public Builder checkpointPeriod(long instances) {
       checkpointPeriod = instances;
@@ -273,9 +282,9 @@ public final class LocalSqlCluster implements AutoCloseable {
     }
 
     /**
-     * Keeps logs and checkpoints in an empty folder, so that replicas can be {@linkplain
-     * LocalSqlCluster#stop stopped} and recover from their own files. Logs are not fsynced. The
-     * caller removes the folder.
+     * Keeps logs, checkpoints and their rows in an empty folder instead of the heap, so that
+     * replicas can be {@linkplain LocalSqlCluster#stop stopped} and recover from their own files.
+     * Logs are not fsynced. The caller removes the folder.
      */
     public Builder folder(Path empty) {
       folderOrNull = empty;

@@ -9,7 +9,6 @@ import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.PostgresServer;
-import java.io.FileFilter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -95,6 +94,7 @@ class LargeTablesTest {
       try (LocalSqlCluster cluster =
           LocalSqlCluster.builder()
               .size(1, 0)
+              .folder(Files.createDirectory(Path.of(arguments[0], "group")))
               .engine(id -> engineIn(Path.of(arguments[0])))
               .start()) {
         SqlSession session =
@@ -145,7 +145,7 @@ class LargeTablesTest {
       for (String step : List.of(arguments).subList(3, arguments.length)) {
         System.out.println(step);
         if (step.equals(RESTART)) {
-          awaitCheckpoint(session, folder.resolve("group/replica-0"), rows * length);
+          cluster.checkpoint();
           cluster.stop(0);
           cluster.restart(0);
         } else {
@@ -155,16 +155,6 @@ class LargeTablesTest {
             .isEqualTo(step.equals(DELETE) ? 1 : rows);
       }
       assertThat(cluster.endings()).isEmpty();
-    }
-  }
-
-  /** The cluster's own method waits for two, but a large state is checkpointed seldom. */
-  private static void awaitCheckpoint(SqlSession session, Path data, long bytes) throws Exception {
-    FileFilter withRows = file -> file.getName().endsWith(".ckpt") && file.length() > bytes;
-    while (data.toFile().listFiles(withRows).length == 0) {
-      run(session, "SELECT pg_advisory_unlock(1)");
-      run(session, "SELECT pg_try_advisory_lock(1)");
-      Thread.sleep(20);
     }
   }
 

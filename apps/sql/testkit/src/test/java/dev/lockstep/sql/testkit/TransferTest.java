@@ -8,8 +8,8 @@ import dev.lockstep.replica.ReplicaStatus;
 import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
+import dev.lockstep.sql.client.SqlVerification;
 import dev.lockstep.sql.message.Isolation;
-import dev.lockstep.sql.server.SqlSettings;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas that lost everything take up what the others have, while transactions are open. */
 @Timeout(120)
@@ -30,8 +32,8 @@ class TransferTest {
   private LocalSqlCluster cluster;
   private SqlClient client;
 
-  private void start(SqlSettings settings) throws SQLException {
-    cluster = LocalSqlCluster.builder().checkpointPeriod(40).sql(settings).start();
+  private void start() throws SQLException {
+    cluster = LocalSqlCluster.builder().checkpointPeriod(40).start();
     client = cluster.newClient(new SqlClientSettings(2_000, 60_000, 16));
     try (SqlSession session = client.openSession()) {
       run(
@@ -65,7 +67,7 @@ class TransferTest {
     long since = System.nanoTime();
     while (cluster.replica(replica).replica().status().state() != ReplicaStatus.State.RUNNING) {
       assertThat(System.nanoTime() - since).isLessThan(TimeUnit.SECONDS.toNanos(60));
-      run(session, "UPDATE plain SET b = b WHERE a = 0");
+      run(session, "UPDATE t SET v = v WHERE id IN (1, 1000)");
     }
   }
 
@@ -84,7 +86,7 @@ class TransferTest {
 
   @Test
   void aTransactionThatWasOpenIsCommittedByWhoeverTookUpTheState() throws SQLException {
-    start(SqlSettings.defaults());
+    start();
     try (SqlSession open = client.openSession();
         SqlSession other = client.openSession()) {
       open.setIsolation(Isolation.REPEATABLE_READ);
@@ -111,9 +113,18 @@ class TransferTest {
     }
   }
 
-  @Test
-  void checkpointsBeginAnewUnderLoadAndNothingIsLost() throws Exception {
-    start(new SqlSettings(200, 150, 4_000));
+  /** A rewrite carries the liar's rows into its checkpoints, which then match their own digests. */
+  @ParameterizedTest(name = "liar: {0}")
+  @ValueSource(ints = {-1, 0, 1, 3})
+  void aReplicaJoinsUnderLoadAndNothingIsLost(int liar) throws Exception {
+    start();
+    try (SqlSession session = client.openSession()) {
+      run(session, "INSERT INTO plain VALUES (0, 0.5)");
+      if (liar >= 0) {
+        cluster.alter(liar, "UPDATE plain SET b = 666");
+      }
+      run(session, "ALTER TABLE plain ALTER a TYPE bigint");
+    }
     AtomicBoolean over = new AtomicBoolean();
     AtomicReference<Exception> failure = new AtomicReference<>();
     List<Thread> threads = new ArrayList<>();
@@ -148,8 +159,10 @@ class TransferTest {
       thread.join();
     }
     assertThat(failure.get()).isNull();
-    awaitEqual();
     try (SqlSession session = client.openSession()) {
+      awaitMember(2, session);
+      SqlVerification found = LocalSqlCluster.compareAll(client);
+      assertThat(found.agreeing()).contains(2).hasSizeGreaterThanOrEqualTo(liar < 0 ? 4 : 3);
       for (int i = 0; i < acknowledged.length; i++) {
         assertThat(value(session, "SELECT v FROM t WHERE id = ?", 1_000 + i))
             .isEqualTo((int) acknowledged[i]);
@@ -182,7 +195,7 @@ class TransferTest {
 
   @Test
   void aDatabaseThatBreaksIsMadeAnew() throws SQLException {
-    start(SqlSettings.defaults());
+    start();
     try (SqlSession session = client.openSession()) {
       fill(session, 5);
       cluster.engine(1).close();

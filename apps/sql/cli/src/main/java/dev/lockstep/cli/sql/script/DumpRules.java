@@ -68,7 +68,8 @@ final class DumpRules {
 
   private static final List<Rewrite> REWRITES =
       List.of(
-          new Rewrite(statement("CREATE SCHEMA public"), "CREATE SCHEMA IF NOT EXISTS public"),
+          new Rewrite(
+              statement("CREATE SCHEMA \"?public\"?"), "CREATE SCHEMA IF NOT EXISTS public"),
           new Rewrite(statement("(CREATE SCHEMA .*) AUTHORIZATION " + NAME), "$1"));
 
   private DumpRules() {}

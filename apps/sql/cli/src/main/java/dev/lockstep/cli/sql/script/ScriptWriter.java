@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Writes a replicated database as a script for psql. */
 @NullMarked
@@ -21,10 +22,15 @@ public final class ScriptWriter {
 
   private final Writer out;
   private final AtomicLong rows = new AtomicLong();
+  private final List<String> definitions = new ArrayList<>();
   private String table = "";
 
   /** Of the COPY or INSERT that is open; 0 if none is. */
   private long openCharacters;
+
+  private int major;
+  private String database = "";
+  private @Nullable PresentSchema schema;
 
   /** Creates a writer. */
   public ScriptWriter(Writer out) {
@@ -53,10 +59,14 @@ public final class ScriptWriter {
         SET standard_conforming_strings = on;
         SET check_function_bodies = false;
         """);
+    major = connection.getMetaData().getDatabaseMajorVersion();
+    database = connection.getCatalog();
     int page = 0;
     while (copy(connection, ExportRequest.page(page))) {
       page++;
     }
+    endRows();
+    write(present().afterRows());
     connection.setAutoCommit(true);
     connection.setReadOnly(false);
     // Read after the snapshot, so no position is behind a value in the rows.
@@ -76,13 +86,15 @@ public final class ScriptWriter {
         String text = parts.getString(2);
         switch (ExportRequest.Part.valueOf(parts.getString(1))) {
           case ROW -> row(text);
+          case DEFINITION -> definitions.addAll(statements(text));
           case TABLE -> {
+            present();
             endRows();
             table = text;
           }
           case STATEMENT -> {
             endRows();
-            statement(text);
+            write(statements(text));
           }
         }
       }
@@ -90,16 +102,29 @@ public final class ScriptWriter {
     }
   }
 
-  private void statement(String sql) throws IOException {
+  /** Writes the schema's first part when it is first needed, which is after the last definition. */
+  private PresentSchema present() throws IOException, SQLException {
+    if (schema == null) {
+      schema = PresentSchema.of(definitions, major, database);
+      write(schema.beforeRows());
+    }
+    return schema;
+  }
+
+  private void write(List<String> statements) throws IOException {
+    for (String each : statements) {
+      out.write(each + ";\n");
+    }
+  }
+
+  private static List<String> statements(String sql) throws IOException {
     StatementSplitter splitter = new StatementSplitter(QuestionMarks.UNESCAPE);
     List<StatementSplitter.Statement> statements = new ArrayList<>();
     for (String line : sql.split("\n", -1)) {
       statements.addAll(splitter.add(line, 0));
     }
     statements.addAll(splitter.end());
-    for (StatementSplitter.Statement each : statements) {
-      out.write(each.sql() + ";\n");
-    }
+    return statements.stream().map(StatementSplitter.Statement::sql).toList();
   }
 
   private void row(String text) throws IOException {

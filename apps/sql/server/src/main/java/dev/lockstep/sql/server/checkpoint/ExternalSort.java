@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.NullMarked;
 /** Sorts encoded rows as unsigned bytes. Those that exceed its memory go to temporary files. */
 @NullMarked
 final class ExternalSort implements Closeable {
+  static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
   private static final int ROW_OVERHEAD_BYTES = 32;
   private static final int END = -1;
   private static final String DAMAGED = "a temporary file of sorted rows is damaged";
@@ -34,6 +37,7 @@ final class ExternalSort implements Closeable {
   /** A merge holds one row of each run in memory, so more runs take several passes. */
   private static final int MERGED_RUNS_MAX = 8;
 
+  private final Path folder;
   private final long bytesMax;
   private final List<byte[]> rows = new ArrayList<>();
   private final List<FileChannel> runs = new ArrayList<>();
@@ -46,7 +50,8 @@ final class ExternalSort implements Closeable {
 
   private record Head(byte[] row, CheckedInputStream rest) {}
 
-  ExternalSort(long bytesMax) {
+  ExternalSort(Path folder, long bytesMax) {
+    this.folder = folder;
     this.bytesMax = bytesMax;
   }
 
@@ -86,7 +91,8 @@ final class ExternalSort implements Closeable {
 
   private void writeRun(Source source) throws IOException {
     FileChannel file =
-        FileChannel.open(Files.createTempFile("lockstep-sort", null), READ, WRITE, DELETE_ON_CLOSE);
+        FileChannel.open(
+            Files.createTempFile(folder, "lockstep-sort", null), READ, WRITE, DELETE_ON_CLOSE);
     runs.add(file);
     CRC32C checksum = new CRC32C();
     DataOutputStream out =

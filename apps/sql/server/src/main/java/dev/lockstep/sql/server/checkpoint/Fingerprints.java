@@ -27,13 +27,14 @@ import org.slf4j.LoggerFactory;
 public final class Fingerprints {
   private static final Logger LOG = LoggerFactory.getLogger(Fingerprints.class);
   private static final int KEPT = 32;
+  private static final int KEPT_EVERY = 1024;
   private static final int BYTES = 1 + 2 * Long.BYTES;
   private static final long PERIOD_MILLIS = 2_000;
 
   /**
    * What a checksum covers.
    *
-   * @param whole all tables; else the rows that commands have written since the base began
+   * @param whole all tables; else the verdicts on all commits
    */
   private record Key(boolean whole, long position) {}
 
@@ -47,12 +48,10 @@ public final class Fingerprints {
 
   private long agreed;
 
-  /**
-   * A command was executed. The last checksum of each base is kept, for peers that are elsewhere.
-   */
-  public synchronized void onExecuted(long position, long checksum, boolean endsBase) {
+  /** A command was executed. Some checksums are kept, for peers that are elsewhere. */
+  public synchronized void onExecuted(long position, long checksum) {
     latest = Map.of(new Key(false, position), checksum);
-    if (endsBase) {
+    if (position % KEPT_EVERY == 0) {
       keep(new Key(false, position), checksum);
     }
   }

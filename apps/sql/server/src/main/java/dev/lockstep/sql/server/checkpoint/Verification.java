@@ -119,11 +119,6 @@ public final class Verification implements AutoCloseable {
                 (dead, e) -> onError.uncaughtException(dead, e)));
   }
 
-  /** Another one that checks signatures like this one, for a service of its own. */
-  public Verification another() {
-    return new Verification(self, faults, clusterAt, signer, checker);
-  }
-
   public int faults() {
     return faults;
   }

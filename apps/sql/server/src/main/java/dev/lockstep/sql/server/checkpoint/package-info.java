@@ -1,2 +1,2 @@
-/** Writes and loads checkpoints, and compares the databases of replicas. */
+/** Keeps the store and the engine in step, and compares the databases of replicas. */
 package dev.lockstep.sql.server.checkpoint;

@@ -6,10 +6,7 @@ import dev.lockstep.sql.message.SqlCommand;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * The rights that commands need. The execution asks for none, because a checkpoint holds commands
- * without their callers' rights.
- */
+/** The rights that commands need. */
 @NullMarked
 public final class CommandNeeds {
   private static final List<Need> READING = List.of(Need.all(Need.READ));

@@ -5,10 +5,10 @@ import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.server.SqlSettings;
-import dev.lockstep.sql.server.checkpoint.Base;
-import dev.lockstep.sql.server.checkpoint.Bases;
-import dev.lockstep.sql.server.checkpoint.Dump;
+import dev.lockstep.sql.server.checkpoint.KeptDatabase;
+import dev.lockstep.sql.server.checkpoint.ScriptJournal;
+import dev.lockstep.sql.server.checkpoint.ScriptRows;
+import dev.lockstep.sql.server.checkpoint.Storage;
 import dev.lockstep.sql.server.checkpoint.Verification;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.state.Database;
@@ -16,18 +16,15 @@ import dev.lockstep.sql.server.state.DatabaseBroken;
 import dev.lockstep.sql.server.state.Mastership;
 import dev.lockstep.sql.server.state.Members;
 import dev.lockstep.sql.server.state.ReplicatedState;
-import dev.lockstep.sql.server.state.SchemaChanges;
 import dev.lockstep.sql.server.state.TransactionKey;
 import dev.lockstep.sql.server.state.UnreproducibleException;
 import dev.lockstep.sql.server.statement.Export;
 import dev.lockstep.sql.server.transaction.Workspaces;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 
 /** Holds the replicated state, and executes the commands that change it. Service thread only. */
@@ -40,9 +37,6 @@ public final class OrderedCommands {
     void verify(long position, UUID client);
 
     SqlReply repair(SqlCommand.Repair repair);
-
-    /** A command was executed for the first time. */
-    void onExecuted(Base.Executed command);
   }
 
   private final int self;
@@ -53,7 +47,8 @@ public final class OrderedCommands {
   private final Host host;
 
   private final Questions questions;
-  private final Bases bases;
+  private final Storage storage;
+  private final KeptDatabase kept;
   private ReplicatedState state;
 
   private long nowMicros;
@@ -62,7 +57,7 @@ public final class OrderedCommands {
       int self,
       Members founders,
       Workspaces workspaces,
-      SqlSettings settings,
+      Storage storage,
       Verification verification,
       Outcomes outcomes,
       Host host)
@@ -76,91 +71,85 @@ public final class OrderedCommands {
     database = workspaces.database();
 
     state = new ReplicatedState(founders);
-    database.clear(state);
+    this.storage = storage;
     questions = new Questions(database);
-    bases = new Bases(database, settings, state);
+    kept = new KeptDatabase(self, database, storage, this::drop);
+    kept.start(state);
     resume();
+  }
+
+  public KeptDatabase kept() {
+    return kept;
   }
 
   public ReplicatedState state() {
     return state;
   }
 
+  /** A replica answers reads only after its log, so an engine that is not current never will be. */
   public SqlReply ask(byte[] query) throws RefusedException {
+    if (!kept.isCurrent()) {
+      kept.rebuild();
+      resume();
+    }
     return questions.answer(SqlCommand.decode(query), state);
   }
 
-  /**
-   * Executes the next command.
-   *
-   * @param earlier the command, with its outcome if a checkpoint holds one
-   */
-  public SqlReply order(Base.Executed earlier, Members members, boolean replaying) {
+  /** Executes the next command. */
+  public SqlReply order(byte[] command, MessageContext context, Members members) {
+    nowMicros = context.timestampMicros();
     try {
-      return carryOut(earlier, members, replaying);
+      kept.check(nowMicros);
+      SqlReply reply = carryOut(command, context, members);
+      kept.check(nowMicros);
+      return reply;
     } finally {
-      nowMicros = earlier.entry().context().timestampMicros();
       resume();
     }
   }
 
   /** Lets committees' statements go on, on the state as it is now. */
   private void resume() {
-    workspaces.resume(mastership().standing(nowMicros));
+    workspaces.resume(kept.isCurrent() ? mastership().standing(nowMicros) : null);
   }
 
-  private SqlReply carryOut(Base.Executed earlier, Members members, boolean replaying) {
-    Base.Entry entry = earlier.entry();
-    Outcomes.Name name = Outcomes.Name.of(state.commands + 1, entry);
-    long now = entry.context().timestampMicros();
-    state.sequences.enter(entry.context().batch().numberFloor(), state.commands + 1);
+  private SqlReply carryOut(byte[] bytes, MessageContext context, Members members) {
+    Outcomes.Name name = Outcomes.Name.of(state.commands + 1, context);
+    long now = context.timestampMicros();
+    state.sequences.enter(context.batch().numberFloor(), state.commands + 1);
+    Transactions transactions =
+        new Transactions(workspaces, verification, storage, kept, name, mastership());
     try {
-      SqlCommand command = SqlCommand.decode(entry.command());
+      SqlCommand command = SqlCommand.decode(bytes);
       if (command instanceof SqlCommand.Pin pin) {
-        return transactions()
-            .pin(
-                new TransactionKey(entry.context().client(), pin.transaction()),
-                pin.attempt(),
-                now);
+        return transactions.pin(
+            new TransactionKey(context.client(), pin.transaction()), pin.attempt(), now);
       } else if (questions.isQuestion(command)) {
         return questions.answer(command, state);
       }
       if (!members.equals(state.members)) {
         mastership().follow(members);
-        bases.renew(state);
       }
-      Base before = bases.current();
       state.commands++;
       boolean changes = command instanceof SqlCommand.Publish || command instanceof SqlCommand.Part;
       if (changes) {
         workspaces.host().expect(state.version + 1);
       }
-      boolean remembered = changes && !replaying && workspaces.isVerified();
+      boolean remembered = changes && workspaces.isVerified();
       Long expected = remembered ? outcomes.begin(name) : null;
-      Transactions transactions = transactions();
-
       state.parts.expire(now);
       SqlReply reply =
-          outcomes.isSkipped(name) ? skip(command) : execute(transactions, command, entry);
-
+          outcomes.isSkipped(name) ? skip(command) : execute(transactions, command, context);
       if (state.sequences.hasEndedLease() && !changes) {
         state.version++; // so that later statements wait for this command
       }
-      long outcome = transactions.outcome();
-      Base.Executed executed = outcomes.compare(name, earlier, expected, outcome);
-      before.add(executed, transactions.rows());
+      Outcomes.compare(name, expected, transactions.outcome());
       if (remembered && expected == null) {
-        outcomes.remember(name, outcome);
+        outcomes.remember(name, transactions.outcome());
       }
-      bases.renewIfDue(state, now);
-      verification
-          .fingerprints()
-          .onExecuted(state.commands, before.outcomes(), before != bases.current());
-      if (!replaying) {
-        host.onExecuted(executed);
-        if (reply instanceof SqlReply.Verifying) {
-          host.verify(state.commands, entry.context().client());
-        }
+      verification.fingerprints().onExecuted(state.commands, state.lineage);
+      if (reply instanceof SqlReply.Verifying && kept.isCurrent()) {
+        host.verify(state.commands, context.client());
       }
       return reply;
     } catch (RefusedException e) {
@@ -190,12 +179,7 @@ public final class OrderedCommands {
     return new Mastership(state, self);
   }
 
-  private Transactions transactions() {
-    return new Transactions(workspaces, verification, bases, state, mastership());
-  }
-
-  private SqlReply execute(Transactions transactions, SqlCommand command, Base.Entry entry) {
-    MessageContext context = entry.context();
+  private SqlReply execute(Transactions transactions, SqlCommand command, MessageContext context) {
     long now = context.timestampMicros();
     UUID client = context.client();
     try {
@@ -235,68 +219,58 @@ public final class OrderedCommands {
   private void drop() {
     workspaces.endAll();
 
-    bases.retireAndAwait();
     verification.awaitReaders();
     verification.fingerprints().forget();
   }
 
   /** The state as of the last command. */
   public Snapshot snapshot() {
-    Snapshot rows = bases.current().snapshot();
-    AtomicInteger copies = workspaces.host().copies();
-    return new Snapshot() {
-      @Override
-      public void writeTo(OutputStream out) throws IOException {
-        copies.incrementAndGet();
-        try {
-          rows.writeTo(out);
-        } finally {
-          copies.decrementAndGet();
-        }
-      }
-
-      @Override
-      public void close() {
-        rows.close();
-      }
+    Snapshot own = state.snapshot();
+    Runnable flush = kept.onCheckpoint();
+    return out -> {
+      flush.run();
+      own.writeTo(out);
     };
   }
 
   /** Leaves the engine to others, and serves no session, until another state is taken up. */
   public void suspend() {
-    drop();
-    workspaces.resume(null);
-  }
-
-  /** Serves a state that the database has been given since {@link #suspend}. */
-  public void adopt(ReplicatedState loaded) {
-    state = loaded;
-    bases.begin(state);
+    kept.suspend();
     resume();
   }
 
-  /** Takes up what a snapshot wrote. */
+  /** Stores and serves a state that the database has been given since {@link #suspend}. */
+  public void adopt(ReplicatedState loaded) throws IOException, SQLException, RefusedSql {
+    state = loaded;
+    state.lineage = ~state.commands;
+    try (ScriptJournal journal = new ScriptJournal(storage, state.commands)) {
+      new ScriptRows(database, storage, journal).onDefined(List.of());
+      journal.finish(new byte[0]);
+    }
+    ScriptJournal.apply(storage, state.commands, state.rows);
+    kept.adopt();
+    resume();
+  }
+
+  /** Takes up what a snapshot wrote. The store has its rows already. */
   public void restore(DataInputStream in) throws IOException {
-    drop();
+    suspend();
     try {
-      state = ReplicatedState.decode(Base.readHead(in));
-      new SchemaChanges(database, state).makeAgain();
-      Dump.load(database.engine(), database.tables(), in);
-      bases.begin(state);
-      replay(Base.readLog(in), state.members);
-    } catch (RefusedException | RefusedSql | SQLException | IllegalArgumentException e) {
+      state = ReplicatedState.read(in);
+      storage.quota().load(state.quota.length == 0 ? null : state.quota);
+      kept.restore(state);
+    } catch (RefusedException | SQLException | IllegalArgumentException e) {
       throw new IOException("the state cannot be taken up: " + e.getMessage(), e);
     } catch (UnreproducibleException e) {
       throw new IOException(e.getMessage(), e);
     }
-    if (in.read() >= 0) {
-      throw new IOException("something follows the state");
-    }
     resume();
   }
 
-  private void replay(List<Base.Executed> log, Members members) {
-
-    Base.doAgain(self, log, each -> order(each, members, true));
+  /** While the state is unverified, no session is served. */
+  public void setVerified(boolean verified) {
+    kept.setVerified(verified);
+    workspaces.setVerified(verified);
+    resume();
   }
 }

@@ -1,6 +1,6 @@
 package dev.lockstep.sql.server.commit;
 
-import dev.lockstep.sql.server.checkpoint.Base;
+import dev.lockstep.api.MessageContext;
 import dev.lockstep.sql.server.state.DatabaseBroken;
 import dev.lockstep.sql.server.state.UnreproducibleException;
 import java.io.IOException;
@@ -37,8 +37,8 @@ public final class Outcomes implements AutoCloseable {
 
   /** A command, by its position in the order and by what tells it from others at that position. */
   public record Name(long position, long key) {
-    static Name of(long position, Base.Entry entry) {
-      return new Name(position, entry.seed() ^ entry.context().timestampMicros());
+    static Name of(long position, MessageContext context) {
+      return new Name(position, context.random().nextLong() ^ context.timestampMicros());
     }
 
     @Override
@@ -60,11 +60,6 @@ public final class Outcomes implements AutoCloseable {
     this.skipped = Set.copyOf(skipped);
   }
 
-  /** One that skips the same commands and remembers nothing. Any thread. */
-  public Outcomes withoutFile() {
-    return new Outcomes(null, skipped);
-  }
-
   /** The outcome of a command that has committed rows with a checksum. It is odd. */
   static long committed(long checksum) {
     return checksum << 1 | 1;
@@ -75,7 +70,7 @@ public final class Outcomes implements AutoCloseable {
   }
 
   /** How many commands up to one are skipped. Outcomes are comparable only with the same number. */
-  int skippedUpTo(Name command) {
+  private int skippedUpTo(Name command) {
     return (int)
         skipped.stream()
             .filter(
@@ -121,24 +116,13 @@ public final class Outcomes implements AutoCloseable {
   }
 
   /**
-   * Compares the outcome of a command with its earlier ones, and returns it for the next
-   * checkpoint.
+   * Compares the outcome of a command with its earlier one.
    *
-   * @param earlier as a checkpoint holds it
    * @param remembered what {@link #begin} returned
    * @throws UnreproducibleException if it differs
    */
-  Base.Executed compare(
-      Name command, Base.Executed earlier, @Nullable Long remembered, long outcome) {
-    int skips = skippedUpTo(command);
-    if (earlier.skipped() > skips) {
-      throw new UnreproducibleException(
-          "the group has skipped a command that this replica does not know of; copy the file "
-              + SkippedCommands.FILE
-              + " from another replica's folder");
-    }
-    if ((earlier.skipped() == skips && earlier.outcome() != outcome)
-        || (remembered != null && remembered != outcome)) {
+  static void compare(Name command, @Nullable Long remembered, long outcome) {
+    if (remembered != null && remembered != outcome) {
       throw new UnreproducibleException(
           "replaying command "
               + command
@@ -146,7 +130,6 @@ public final class Outcomes implements AutoCloseable {
               + " away and start it again; it copies their state. If all stop here: "
               + wayOut(command));
     }
-    return new Base.Executed(earlier.entry(), outcome, skips);
   }
 
   public static String wayOut(Name command) {

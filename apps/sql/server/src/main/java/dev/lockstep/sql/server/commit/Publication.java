@@ -6,7 +6,8 @@ import dev.lockstep.sql.message.Notification;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.server.checkpoint.Bases;
+import dev.lockstep.sql.server.checkpoint.Storage;
+import dev.lockstep.sql.server.engine.CommitMark;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.PostgresApplier;
 import dev.lockstep.sql.server.engine.RowChanges;
@@ -51,6 +52,7 @@ public final class Publication {
 
   private final Database database;
   private final Workspaces workspaces;
+  private final Storage storage;
   private final Certificate certificate;
   private final List<String> usedTables;
   private final List<StatementEffect> effects;
@@ -62,9 +64,11 @@ public final class Publication {
   private final long since;
 
   /** For a certificate with valid endorsements and at least one effect. */
-  Publication(Workspaces workspaces, SqlCommand.Publish command) throws RefusedException {
+  Publication(Workspaces workspaces, Storage storage, SqlCommand.Publish command)
+      throws RefusedException {
     database = workspaces.database();
     this.workspaces = workspaces;
+    this.storage = storage;
 
     certificate = command.certificate();
     usedTables = command.tables();
@@ -78,6 +82,9 @@ public final class Publication {
       effect.changes().sequencesBefore().forEach(changes.sequencesBefore()::putIfAbsent);
       written.addAll(effect.tables());
     }
+    if (!isScript()) {
+      effects.forEach(effect -> changes.addRows(effect.changes()));
+    }
   }
 
   /** Of all that it commits. */
@@ -85,11 +92,8 @@ public final class Publication {
     return ByteBuffer.wrap(digest).getLong();
   }
 
-  /** About how many rows it writes. */
-  long rows() {
-    return effects.stream().anyMatch(StatementEffect::isExecuted)
-        ? Bases.ROWS_MAX + 1
-        : effects.stream().mapToLong(effect -> effect.changes().size()).sum();
+  private boolean isScript() {
+    return effects.stream().anyMatch(StatementEffect::isExecuted);
   }
 
   boolean defines() {
@@ -101,6 +105,7 @@ public final class Publication {
     history.add(version, tenure, written, !usedTables.isEmpty());
     if (defines()) {
       history.addDefinition(version);
+      history.retain(database.state().rows.tables().keySet());
     }
   }
 
@@ -108,7 +113,7 @@ public final class Publication {
     return effects.stream().flatMap(effect -> effect.notifications().stream()).toList();
   }
 
-  /** Why the commits since its statements forbid it; null if they do not. */
+  /** Why the commits since its statements or the quota forbid it; null if they do not. */
   @Nullable SqlReply refusal() {
     CommitHistory history = database.history();
     if (history.hasForeignSince(since, tenure)
@@ -119,7 +124,7 @@ public final class Publication {
     }
     return !usedTables.isEmpty() && !written.isEmpty() && history.isOutdated(usedTables, since)
         ? NOT_SERIALIZABLE
-        : null;
+        : storage.refusalOf(Storage.growthOf(changes));
   }
 
   /**
@@ -135,24 +140,40 @@ public final class Publication {
         : PostgresApplier.Check.CONSTRAINTS;
   }
 
+  /** Before it frees its locks; see {@link StatementEffect#closed}. */
+  void closeTables() {
+    effects.forEach(
+        effect -> database.history().addClosed(effect.closed(), database.state().commands));
+  }
+
+  /** Does all that its commit did beside the engine. False, and nothing is done, if it cannot. */
+  boolean repeat(long position) {
+    if (isScript()) {
+      return new Script(database, storage, effects, check()).repeat(position);
+    }
+    store();
+    return true;
+  }
+
+  private void store() {
+    storage.add(database.state().rows, changes);
+    database.sequences().set(changes.sequences());
+  }
+
   /**
    * Commits it; returns why not, if it fails. The verdict is the same whether or not this replica
    * has run the statements.
    *
    * @param workspace in which it has, if any
-   * @param version that the database has afterwards
-   * @param beforeDefinition waits until no copy of the tables is being made
+   * @param beforeDefinition waits until no comparison reads the tables
    */
   @Nullable SqlReply commit(
-      @Nullable Workspace workspace, long version, Runnable beforeDefinition) {
-    effects.forEach(
-        effect -> database.history().addClosed(effect.closed(), database.state().commands));
+      @Nullable Workspace workspace, CommitMark mark, Runnable beforeDefinition) {
     PostgresApplier.Check check = check();
-    if (effects.stream().anyMatch(StatementEffect::isExecuted)) {
-      return execute(workspace, check, beforeDefinition);
+    if (isScript()) {
+      return execute(workspace, mark, beforeDefinition);
     }
-    if (!(check == PostgresApplier.Check.NOTHING && commits(workspace, version))) {
-      effects.forEach(effect -> changes.addRows(effect.changes()));
+    if (!(check == PostgresApplier.Check.NOTHING && commits(workspace, mark))) {
       Set<String> used = new HashSet<>(written);
       if (workspace != null) {
         used.addAll(workspace.lockedTables());
@@ -161,14 +182,14 @@ public final class Publication {
       if (workspace != null) {
         workspace.end();
       }
-      PostgresApplier.Outcome outcome = apply(database.workspaces().applier(), check);
+      PostgresApplier.Outcome outcome = apply(database.workspaces().applier(), check, mark);
       if (outcome == PostgresApplier.Outcome.VIOLATED) {
         return SqlReply.Failed.of("23000", "the transaction violates a deferred constraint");
       } else if (outcome != PostgresApplier.Outcome.COMMITTED) {
         return check == PostgresApplier.Check.CONSTRAINTS_AND_VALUES ? PASSED : UNAPPLIED;
       }
     }
-    database.sequences().set(changes.sequences());
+    store();
     return null;
   }
 
@@ -177,7 +198,7 @@ public final class Publication {
    * stopped before, and are analyzed and run again afterwards.
    */
   private @Nullable SqlReply execute(
-      @Nullable Workspace workspace, PostgresApplier.Check check, Runnable beforeDefinition) {
+      @Nullable Workspace workspace, CommitMark mark, Runnable beforeDefinition) {
 
     workspaces.hold();
     if (workspace != null) {
@@ -187,20 +208,20 @@ public final class Publication {
       workspaces.endDefinitions();
       beforeDefinition.run();
     }
-    return new Script(database, effects, check).commit(workspaces::giveWay);
+    return new Script(database, storage, effects, check()).commit(mark, workspaces::giveWay);
   }
 
   /**
    * Commits the engine transaction that has run the statements, so that those who wait for its
    * locks find its rows.
    */
-  private boolean commits(@Nullable Workspace workspace, long version) {
+  private boolean commits(@Nullable Workspace workspace, CommitMark mark) {
     if (workspace == null || !workspace.hasTenure() || !Arrays.equals(workspace.digest(), digest)) {
       return false;
     }
     try {
-      workspaces.host().announce(version);
-      workspace.commit();
+      workspaces.host().announce(database.state().version + 1);
+      workspace.commit(mark);
       return true;
     } catch (SQLException e) {
       throw new DatabaseBroken("a transaction cannot be committed", e);
@@ -208,12 +229,13 @@ public final class Publication {
   }
 
   /** Statements that are in the way are stopped first, and then whole transactions. */
-  private PostgresApplier.Outcome apply(PostgresApplier applier, PostgresApplier.Check check) {
+  private PostgresApplier.Outcome apply(
+      PostgresApplier applier, PostgresApplier.Check check, CommitMark mark) {
     try {
 
       for (Runnable clearing : List.<Runnable>of(workspaces::hold, workspaces::giveWay)) {
         try {
-          return applier.commit(changes, check);
+          return applier.commit(changes, check, mark);
         } catch (SQLException e) {
           if (database.engine().kindOf(e) == Engine.FailureKind.FATAL) {
             throw e;
@@ -221,7 +243,7 @@ public final class Publication {
           clearing.run();
         }
       }
-      return applier.commit(changes, check);
+      return applier.commit(changes, check, mark);
     } catch (SQLException e) {
       throw new DatabaseBroken(
           "rows cannot be written, though nothing of Lockstep is in their way", e);

@@ -6,7 +6,8 @@ import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.Notification;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.server.checkpoint.Bases;
+import dev.lockstep.sql.server.checkpoint.KeptDatabase;
+import dev.lockstep.sql.server.checkpoint.Storage;
 import dev.lockstep.sql.server.checkpoint.Verification;
 import dev.lockstep.sql.server.state.Database;
 import dev.lockstep.sql.server.state.DatabaseBroken;
@@ -28,35 +29,33 @@ final class Transactions {
   private final Database database;
   private final Workspaces workspaces;
   private final Verification verification;
-  private final Bases bases;
+  private final Storage storage;
+  private final KeptDatabase kept;
+  private final Outcomes.Name name;
   private final ReplicatedState state;
   private final Mastership mastership;
   private long outcome = Outcomes.NOTHING;
-  private long rows;
-  private boolean hasRetiredBases;
 
   Transactions(
       Workspaces workspaces,
       Verification verification,
-      Bases bases,
-      ReplicatedState state,
+      Storage storage,
+      KeptDatabase kept,
+      Outcomes.Name name,
       Mastership mastership) {
     database = workspaces.database();
     this.workspaces = workspaces;
     this.verification = verification;
-    this.bases = bases;
-    this.state = state;
+    this.storage = storage;
+    this.kept = kept;
+    this.name = name;
+    state = database.state();
     this.mastership = mastership;
   }
 
   /** Of the command; see {@link Outcomes}. */
   long outcome() {
     return outcome;
-  }
-
-  /** About how many rows the command has written or locked. */
-  long rows() {
-    return rows;
   }
 
   SqlReply publish(SqlCommand.Part part, MessageContext context) throws RefusedException {
@@ -94,10 +93,10 @@ final class Transactions {
                 mastership.replace(replica, context.client(), context.timestampMicros()));
         return Publication.PASSED;
       }
-      Publication publication = new Publication(workspaces, command);
+      Publication publication = new Publication(workspaces, storage, command);
       return publication.defines() && !command.defines()
           ? SqlReply.Failed.of("08P01", "a commit that changes the schema must ask for that right")
-          : commit(publication, workspace);
+          : commit(publication, workspace, context.timestampMicros());
     } finally {
       if (workspace != null) {
         workspace.end();
@@ -105,31 +104,28 @@ final class Transactions {
     }
   }
 
-  private SqlReply commit(Publication publication, @Nullable Workspace workspace) {
+  private SqlReply commit(Publication publication, @Nullable Workspace workspace, long now) {
     SqlReply failure = publication.refusal();
-    failure =
-        failure != null
-            ? failure
-            : publication.commit(workspace, state.version + 1, this::retireBases);
+    if (failure == null) {
+      publication.closeTables();
+      failure =
+          kept.commit(
+              name.key(),
+              now,
+              mark -> publication.commit(workspace, mark, verification::awaitReaders),
+              () -> publication.repeat(name.position()),
+              Publication.PASSED);
+    }
     if (failure == null) {
       state.version++;
 
       outcome = Outcomes.committed(publication.checksum());
-      rows = publication.rows();
+
       publication.addTo(database.history(), state.version);
       send(publication.notifications());
     }
-    if (hasRetiredBases) {
-      bases.begin(state);
-    }
-    return failure != null ? failure : new SqlReply.Committed(state.version);
-  }
 
-  /** A definition can change what older snapshots see. */
-  private void retireBases() {
-    bases.retireAndAwait();
-    verification.awaitReaders();
-    hasRetiredBases = true;
+    return failure != null ? failure : new SqlReply.Committed(state.version);
   }
 
   /** As in PostgreSQL, a transaction sends equal notifications once. */
@@ -143,9 +139,9 @@ final class Transactions {
 
   SqlReply pin(TransactionKey key, int attempt, long now) {
     try {
-      if (attempt == SqlCommand.Pin.SNAPSHOT) {
+      if (kept.isCurrent() && attempt == SqlCommand.Pin.SNAPSHOT) {
         workspaces.pin(key, state.version);
-      } else {
+      } else if (kept.isCurrent()) {
         workspaces.start(key, attempt, state.version);
       }
     } catch (SQLException e) {

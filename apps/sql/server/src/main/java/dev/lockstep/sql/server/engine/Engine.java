@@ -14,6 +14,9 @@ import java.util.Set;
  * {@link #kindOf} calls {@link FailureKind#FATAL} means that the database is of no use any more.
  */
 public interface Engine extends AutoCloseable {
+  /** The SQLSTATE of damaged data. */
+  String DAMAGED = "XX001";
+
   /** What a failure says. */
   enum FailureKind {
     /** The statement cannot be done: the same on every replica with the same data. */
@@ -34,6 +37,12 @@ public interface Engine extends AutoCloseable {
   }
 
   FailureKind kindOf(SQLException failure);
+
+  /** Whether a failure, or one of its causes, shows that the database's files are damaged. */
+  boolean isDamage(Throwable failure);
+
+  /** Its files are damaged. Closing removes them, if the server is the replica's own. */
+  void discard();
 
   /** Whether a statement needs more locks than the engine's settings allow. */
   boolean isLockTableFull(SQLException failure);
@@ -59,7 +68,7 @@ public interface Engine extends AutoCloseable {
     LONG,
     /** In the order: hardly at all, since everything waits for it. */
     SHORT,
-    /** A copy of all rows: until a definition that is under way has ended. */
+    /** A comparison of all rows: until a definition that is under way has ended. */
     UNLIMITED
   }
 
@@ -68,6 +77,12 @@ public interface Engine extends AutoCloseable {
    * open meanwhile.
    */
   void clear() throws SQLException;
+
+  /** In place of {@link #clear}, goes on with what an earlier process has left. */
+  void resume() throws SQLException;
+
+  /** Says which commits it has. */
+  PostgresMarks marks();
 
   /** The tables of the application with their columns, sorted by schema and name. */
   List<TableInfo> tables() throws SQLException;
@@ -80,6 +95,9 @@ public interface Engine extends AutoCloseable {
    * {@link #clear} and the first transaction.
    */
   Loader loader() throws SQLException;
+
+  /** The same beside tables that have their rows. It fills the indexes row by row. */
+  Loader partialLoader() throws SQLException;
 
   /** Takes rows in. */
   interface Loader extends AutoCloseable {

@@ -103,6 +103,9 @@ public interface EngineControl {
    */
   Map<String, String> objects() throws SQLException;
 
+  /** Of the tables at the last {@link #refresh}, sorted by their qualified names. */
+  List<TableShape> shapes() throws SQLException;
+
   /** Whether a qualified name is that of a view. */
   boolean isView(String name);
 

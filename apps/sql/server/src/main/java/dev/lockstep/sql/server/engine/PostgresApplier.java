@@ -51,11 +51,13 @@ public final class PostgresApplier {
   }
 
   /**
-   * Writes and commits the rows; within the outer transaction, if there is one.
+   * Writes and commits the rows.
    *
+   * @param mark null within the outer transaction, which has its own
    * @throws SQLException only for reasons of this replica, such as a lock
    */
-  public Outcome commit(RowChanges changes, Check check) throws SQLException {
+  public Outcome commit(RowChanges changes, Check check, @Nullable CommitMark mark)
+      throws SQLException {
     PostgresOuterTransaction outer = control.outer();
     JdbcConnection connection = outer == null ? kept() : outer.nested();
     try {
@@ -75,7 +77,11 @@ public final class PostgresApplier {
       } else if (check != Check.NOTHING && !constraints.deferredHold(connection)) {
         return Outcome.VIOLATED;
       }
-      connection.commit();
+      if (mark == null) {
+        connection.commit();
+      } else {
+        PostgresMarks.commit(connection, mark);
+      }
       return Outcome.COMMITTED;
     } catch (SQLException e) {
       if (!engine.isVerdict(e)) {

@@ -203,18 +203,30 @@ final class PostgresControl implements EngineControl {
     }
   }
 
-  /** Adds Lockstep's own objects to an empty database. */
+  /** Defines Lockstep's own objects in a major version. */
+  static String ownObjects(int major) {
+    return String.join(
+        "; ",
+        INSTALL,
+        PostgresMarks.INSTALL,
+        PostgresSeededFunctions.install(major),
+        PostgresLoadability.INSTALL,
+        PostgresSettings.INSTALL,
+        PostgresSessionFunctions.INSTALL);
+  }
+
+  /** Adds them to an empty database. */
   void install() throws SQLException {
     transaction(connection -> {
-      int major = connection.jdbc().getMetaData().getDatabaseMajorVersion();
-      connection.run(
-          String.join(
-              "; ",
-              INSTALL,
-              PostgresSeededFunctions.install(major),
-              PostgresLoadability.INSTALL,
-              PostgresSettings.INSTALL,
-              PostgresSessionFunctions.INSTALL));
+      connection.run(ownObjects(connection.jdbc().getMetaData().getDatabaseMajorVersion()));
+      return true;
+    });
+    readFunctions();
+  }
+
+  /** Those of the engine and of Lockstep, which no definition changes. */
+  void readFunctions() throws SQLException {
+    transaction(connection -> {
       PostgresCatalog.each(
           connection.jdbc(),
           FUNCTIONS,
@@ -254,6 +266,12 @@ final class PostgresControl implements EngineControl {
   @Override
   public Map<String, String> objects() throws SQLException {
     return transaction(connection -> PostgresObjects.read(connection.jdbc(), rows));
+  }
+
+  @Override
+  public List<TableShape> shapes() throws SQLException {
+    return transaction(connection ->
+        TableShape.read(connection.jdbc(), rows, layout, Objects.requireNonNull(storedTypes)));
   }
 
   PostgresNames names() {

@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.postgresql.Driver;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.QueryExecutor;
@@ -31,6 +33,9 @@ public final class PostgresEngine extends JdbcEngine {
 
   /** The stack's depth, the user's rights, and errors of the server and of its protocol. */
   private static final Set<String> OF_ONE_SERVER = Set.of("54001", "42501", "XX000", "08P01");
+
+  /** Damaged data, a damaged index, a missing file and one that cannot be read. */
+  private static final Set<String> DAMAGE = Set.of(DAMAGED, "XX002", "58P01", "58030");
 
   /** The server's routine for PL/pgSQL's {@code RAISE}. */
   private static final String RAISE = "exec_stmt_raise";
@@ -239,6 +244,22 @@ public final class PostgresEngine extends JdbcEngine {
   }
 
   @Override
+  public boolean isDamage(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .anyMatch(each ->
+            each instanceof SQLException e
+                && DAMAGE.contains(String.valueOf(e.getSQLState()))
+                && kindOf(e) == FailureKind.FATAL);
+  }
+
+  @Override
+  public void discard() {
+    if (serverOrNull != null) {
+      serverOrNull.discard();
+    }
+  }
+
+  @Override
   public boolean isLockTableFull(SQLException failure) {
     ServerErrorMessage told = toldOrNull(failure);
     return told != null && "53200".equals(told.getSQLState()) && "lock.c".equals(told.getFile());
@@ -333,6 +354,19 @@ public final class PostgresEngine extends JdbcEngine {
     control.install();
   }
 
+  @Override
+  public void resume() throws SQLException {
+    onDefined(false);
+    dropSpare();
+    control.forget();
+    control.readFunctions();
+  }
+
+  @Override
+  public PostgresMarks marks() {
+    return new PostgresMarks(this);
+  }
+
   /** What somebody keeps in a database must not be lost because its address was given to us. */
   private void refuseForeignTables(Statement statement) throws SQLException {
     try (ResultSet row =
@@ -377,6 +411,11 @@ public final class PostgresEngine extends JdbcEngine {
   @Override
   public Loader loader() throws SQLException {
     return new PostgresLoader(connect(), control.layout(), serverOrNull);
+  }
+
+  @Override
+  public Loader partialLoader() throws SQLException {
+    return new PostgresLoader(connect(), control.layout(), null);
   }
 
   @Override

@@ -58,8 +58,8 @@ public final class PostgresOuterTransaction {
     unchecked.clear();
   }
 
-  /** Checks the deferred constraints, and commits. It is over also if that fails. */
-  public void commit() throws SQLException {
+  /** Checks the deferred constraints, and commits with a mark. It is over also if that fails. */
+  public void commit(CommitMark mark) throws SQLException {
     try {
       if (connection.jdbc().unwrap(BaseConnection.class).getTransactionState()
           == TransactionState.FAILED) {
@@ -67,7 +67,7 @@ public final class PostgresOuterTransaction {
       }
       connection.run(settings);
       checkApplied();
-      connection.commit();
+      PostgresMarks.commit(connection, mark);
     } catch (SQLException | RuntimeException e) {
       rollback();
       throw e;

@@ -1,47 +1,49 @@
 package dev.lockstep.sql.server.engine;
 
+import dev.lockstep.config.DurableFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
+import java.util.concurrent.locks.LockSupport;
 import org.postgresql.Driver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A PostgreSQL server that belongs to one replica: made anew at each start, since the replica fills
- * it from its own log, and stopped with it. It listens on the loopback interface only, to whoever
- * knows a password that is drawn at each start.
+ * A PostgreSQL server that belongs to this process, and ends with it. It listens on the loopback
+ * interface only, to whoever knows the password in its folder.
  */
 public final class PostgresServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PostgresServer.class);
 
-  /** PostgreSQL refuses to run as root, so root runs it as this user. */
-  private static final String SERVICE_USER = "postgres";
+  /** Has the major version. It is written last, so a folder without it has nothing of value. */
+  private static final String COMPLETE = "complete";
+
+  private static final String PASSWORD = "password";
+
+  /** The processes of a killed server can keep the next one from starting for a moment. */
+  private static final int STARTS_MAX = 5;
+
+  /** Stops a server when its input ends, which the death of this process brings about too. */
+  private static final String GUARD = "trap '' HUP INT TERM; read -r line; kill -INT \"$0\"";
 
   private static final String SUPERUSER = "postgres";
 
@@ -64,36 +66,30 @@ public final class PostgresServer implements AutoCloseable {
       """;
 
   private static final String DATABASE = "lockstep";
-  private static final int COMMAND_SECONDS = 60;
+
   private static final AtomicInteger SCRATCH_DATABASES = new AtomicInteger();
   private static final Map<Integer, PostgresServer> SHARED = new HashMap<>();
 
-  private final Path bin;
-  private final Path folder;
-  private final int port;
+  private final ServerFolder folder;
   private final String password;
 
   /** Its own, or one of those that {@link #scratch} makes. */
   private final String database;
 
-  private PostgresServer(Path bin, Path folder, int port, String password) {
-    this(bin, folder, port, password, DATABASE);
-  }
+  private int port;
+  private Process guardOrNull;
+  private volatile boolean keepsFiles;
 
-  private PostgresServer(Path bin, Path folder, int port, String password, String database) {
-    this.database = database;
-    this.bin = bin;
+  private PostgresServer(ServerFolder folder, String password, String database) {
     this.folder = folder;
-    this.port = port;
     this.password = password;
+    this.database = database;
   }
 
   /**
-   * Makes and starts a server of the newest version. What was in the folder is removed, and a
-   * server that still runs there is stopped.
+   * Makes and starts a server of the newest version, whose files closing removes. What was in the
+   * folder is removed, and a server that still runs there is stopped.
    *
-   * @param folder of its files; made if it is missing. As root, a folder of another name below the
-   *     directory for temporary files is used, where the service's user can reach it
    * @param wantedPort where it listens; 0 for any that is free
    * @throws IOException with a sentence
    */
@@ -114,17 +110,61 @@ public final class PostgresServer implements AutoCloseable {
   public static PostgresServer start(
       PostgresInstallation programs, Path folder, int wantedPort, String locale)
       throws IOException {
-    int port = wantedPort == 0 ? freePort() : wantedPort;
+    return make(new ServerFolder(programs.bin(), folder), wantedPort, locale, false);
+  }
 
+  /**
+   * Starts the server of a replica, whose files last. It is made if the folder has none, or one
+   * that is too damaged to start.
+   *
+   * @throws IOException with a sentence
+   */
+  public static PostgresServer open(PostgresInstallation programs, Path path, String locale)
+      throws IOException {
+    ServerFolder folder = new ServerFolder(programs.bin(), path);
+    if (Files.exists(path.resolve(COMPLETE))) {
+      requireVersion(path, programs.major());
+      try {
+        stop(folder, "immediate");
+        PostgresServer server =
+            new PostgresServer(folder, Files.readString(path.resolve(PASSWORD)).strip(), DATABASE);
+        server.keepsFiles = true;
+        server.launchPatiently();
+        return server;
+      } catch (IOException e) {
+        // This fails too, unless the files are the cause.
+        start(programs, path.resolveSibling(path.getFileName() + "-trial"), 0, locale).close();
+        LOG.error("the PostgreSQL in {} is made anew: {}", path, e.getMessage());
+      }
+    }
+    return make(folder, 0, locale, true);
+  }
+
+  private static void requireVersion(Path path, int major) throws IOException {
+    String found = Files.readString(path.resolve(COMPLETE)).strip();
+    if (found.matches("[0-9]+") && !found.equals(String.valueOf(major))) {
+      throw new IOException(
+          "%s belongs to PostgreSQL %s, and not to %d; install that version and name it in sql.yaml. A group moves to another version by export and import"
+              .formatted(path, found, major));
+    }
+  }
+
+  private static PostgresServer make(
+      ServerFolder folder, int wantedPort, String locale, boolean lasts) throws IOException {
     byte[] secret = new byte[18];
     new SecureRandom().nextBytes(secret);
-    PostgresServer server =
-        new PostgresServer(programs.bin(), place(folder), port, HexFormat.of().formatHex(secret));
-    server.removeOld();
+    PostgresServer server = new PostgresServer(folder, HexFormat.of().formatHex(secret), DATABASE);
+    stop(folder, "immediate");
+    folder.remove();
     try {
-      server.initialise(locale);
-      server.control("start");
+      server.initialise(locale, lasts);
+      server.launch(wantedPort == 0 ? freePort() : wantedPort);
       server.createDatabase();
+      if (lasts) {
+        DurableFile.write(
+            folder.path().resolve(COMPLETE), Files.readString(folder.data().resolve("PG_VERSION")));
+        server.keepsFiles = true;
+      }
       return server;
     } catch (IOException e) {
       server.close();
@@ -152,7 +192,13 @@ public final class PostgresServer implements AutoCloseable {
     } catch (SQLException e) {
       throw new IOException("no database can be made: " + e.getMessage(), e);
     }
-    return new PostgresServer(shared.bin, shared.folder, shared.port, shared.password, name);
+    return shared.on(name);
+  }
+
+  private PostgresServer on(String name) {
+    PostgresServer other = new PostgresServer(folder, password, name);
+    other.port = port;
+    return other;
   }
 
   /** A name that no scratch database has. */
@@ -171,10 +217,24 @@ public final class PostgresServer implements AutoCloseable {
     return server;
   }
 
-  /** Stops the server that was started with a folder, if one runs, and removes its files. */
-  public static void discard(Path folder) {
-    PostgresInstallation.find(null)
-        .ifPresent(any -> new PostgresServer(any.bin(), place(folder), 0, "").close());
+  /** Stops the server that was started with a folder, if one runs. */
+  public static void stop(Path folder) throws IOException {
+    Optional<PostgresInstallation> any = PostgresInstallation.find(null);
+    if (any.isPresent()) {
+      stop(new ServerFolder(any.get().bin(), folder), "fast");
+    }
+  }
+
+  private static void stop(ServerFolder folder, String mode) throws IOException {
+    try {
+      if (process(folder.path()).isPresent()) {
+        folder.run("pg_ctl", "-D", folder.reach("data"), "-m", mode, "stop");
+      }
+    } catch (IOException e) {
+      if (process(folder.path()).isPresent()) {
+        throw e;
+      }
+    }
   }
 
   private static int freePort() throws IOException {
@@ -183,134 +243,45 @@ public final class PostgresServer implements AutoCloseable {
     }
   }
 
-  private static boolean isRoot() {
-    return "root".equals(System.getProperty("user.name"));
-  }
-
-  /** Where the files are of a server that was started with this folder. */
-  private static Path place(Path folder) {
-    if (!isRoot()) {
-      return folder;
-    }
-    String name = folder.toAbsolutePath().normalize().toString().replaceAll("[^A-Za-z0-9-]+", "-");
-    return Path.of(System.getProperty("java.io.tmpdir"), "lockstep-postgres" + name);
-  }
-
   /**
    * The process of the server that was started with a folder, by whichever process.
    *
    * @return empty if it does not run
    */
   public static Optional<ProcessHandle> process(Path folder) throws IOException {
-    return processIn(place(folder).resolve("data"));
+    return ServerFolder.processIn(folder.resolve("data"));
   }
 
-  /** A copy of a server's files names that server too, so ask where the process works. */
-  private static Optional<ProcessHandle> processIn(Path data) throws IOException {
-    try {
-      String[] lines =
-          new String(Files.readAllBytes(data.resolve("postmaster.pid")), StandardCharsets.UTF_8)
-              .split("\n", -1);
-      long pid = Long.parseLong(lines[0].strip());
-      Optional<Path> home =
-          Stream.concat(Stream.of("/proc/" + pid + "/cwd"), Stream.of(lines).skip(1).limit(1))
-              .map(Path::of)
-              .filter(Files::exists)
-              .findFirst();
-      return home.isEmpty() || Files.isSameFile(home.get(), data)
-          ? ProcessHandle.of(pid)
-          : Optional.empty();
-    } catch (NoSuchFileException | NumberFormatException | InvalidPathException e) {
-      return Optional.empty();
-    }
-  }
-
-  private String data() {
-    return folder.resolve("data").toString();
-  }
-
-  private String log() {
-    return folder.resolve("server.log").toString();
-  }
-
-  private void removeOld() throws IOException {
-    if (processIn(folder.resolve("data")).isPresent()) {
-      try {
-        run("pg_ctl", "-D", data(), "-m", "immediate", "stop");
-      } catch (IOException e) {
-        // It was not running any more.
-        LOG.debug("an old server in {} cannot be stopped", folder, e);
-      }
-    }
-    remove(folder);
-  }
-
-  private static void remove(Path folder) throws IOException {
-    if (!Files.exists(folder)) {
-      return;
-    }
-    Files.walkFileTree(
-        folder,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            Files.delete(file);
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult postVisitDirectory(Path directory, IOException failure)
-              throws IOException {
-            Files.delete(directory);
-            return FileVisitResult.CONTINUE;
-          }
-        });
-  }
-
-  private void initialise(String locale) throws IOException {
-    Files.createDirectories(folder.toAbsolutePath().getParent());
-    Files.createDirectory(
-        folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    Path secret = folder.resolve("password");
-    Files.createFile(
-        secret, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.writeString(secret, password + "\n");
-    if (isRoot()) {
-      var user =
-          folder
-              .getFileSystem()
-              .getUserPrincipalLookupService()
-              .lookupPrincipalByName(SERVICE_USER);
-      Files.setOwner(folder, user);
-      Files.setOwner(secret, user);
-    }
-    run(
+  private void initialise(String locale, boolean lasts) throws IOException {
+    folder.create();
+    Path secret = folder.path().resolve(PASSWORD);
+    DurableFile.write(secret, password + "\n");
+    Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
+    ServerFolder.handOver(secret);
+    folder.run(
         "initdb",
         "-D",
-        data(),
+        folder.reach("data"),
         "-U",
         SUPERUSER,
         "-A",
         "scram-sha-256",
-        "--pwfile=" + secret,
+        "--pwfile=" + folder.reach(PASSWORD),
         "--encoding=UTF8",
         "--locale=C",
         "--lc-ctype=" + locale,
         // The same order, but faster.
         "--lc-collate=" + (locale.startsWith("C.") ? "C" : locale),
+        "--data-checksums",
         "--no-sync");
-    // Nothing of it outlives a start, so nothing needs to be forced to the disk.
     String settings =
         """
         listen_addresses = '127.0.0.1'
-        port = %d
         unix_socket_directories = ''
         max_connections = 900
         shared_buffers = 128MB
-        fsync = off
-        synchronous_commit = off
-        full_page_writes = off
+        fsync = %1$b
+        full_page_writes = %1$b
         max_wal_size = 512MB
         deadlock_timeout = 200ms
         default_transaction_isolation = 'repeatable read'
@@ -318,50 +289,71 @@ public final class PostgresServer implements AutoCloseable {
         log_min_messages = fatal
         log_min_error_statement = panic
         """
-            .formatted(port);
+            .formatted(lasts);
     Files.writeString(
-        folder.resolve("data").resolve("postgresql.conf"),
-        settings,
-        StandardCharsets.UTF_8,
-        StandardOpenOption.APPEND);
+        folder.data().resolve("postgresql.conf"), settings, StandardOpenOption.APPEND);
+    if (lasts) {
+      folder.run("initdb", "-D", folder.reach("data"), "--sync-only");
+    }
   }
 
-  /** Has {@code pg_ctl} do something, and waits for that. */
-  void control(String action) throws IOException {
-    run("pg_ctl", "-D", data(), "-w", "-l", log(), action);
+  private void launchPatiently() throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        // Another process may have that number by now, and the server would take it for a rival.
+        Files.deleteIfExists(folder.data().resolve("postmaster.pid"));
+        launch(freePort());
+        return;
+      } catch (IOException e) {
+        if (attempt == STARTS_MAX) {
+          throw e;
+        }
+        stop(folder, "immediate");
+        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+      }
+    }
   }
 
-  private void run(String program, String... arguments) throws IOException {
-    List<String> command = new ArrayList<>();
-    if (isRoot()) {
-      command.addAll(List.of("runuser", "-u", SERVICE_USER, "--"));
+  private void launch(int at) throws IOException {
+    port = at;
+    folder.run(
+        "pg_ctl",
+        "-D",
+        folder.reach("data"),
+        "-l",
+        folder.reach("server.log"),
+        "-o",
+        "-p " + port,
+        "-t",
+        String.valueOf(ServerFolder.COMMAND_SECONDS),
+        "start");
+    long pid =
+        process(folder.path())
+            .orElseThrow(() -> new IOException("the PostgreSQL in " + folder.path() + " has ended"))
+            .pid();
+    guardOrNull =
+        new ProcessBuilder("sh", "-c", GUARD, String.valueOf(pid))
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start();
+  }
+
+  private void shutDown(String mode) throws IOException {
+    if (guardOrNull != null) {
+      guardOrNull.toHandle().destroyForcibly();
     }
-    command.add(bin.resolve(program).toString());
-    command.addAll(List.of(arguments));
-    Path output = Files.createTempFile("lockstep-" + program, ".txt");
-    try {
-      Process process =
-          new ProcessBuilder(command)
-              .directory(Path.of("/").toFile())
-              .redirectErrorStream(true)
-              .redirectOutput(output.toFile())
-              .start();
-      if (!process.waitFor(COMMAND_SECONDS, TimeUnit.SECONDS)) {
-        process.destroyForcibly();
-        throw new IOException(program + " did not end within " + COMMAND_SECONDS + " seconds");
-      }
-      if (process.exitValue() != 0) {
-        throw new IOException(
-            program
-                + " failed: "
-                + Files.readString(output).strip().replaceAll("\\s*\\n\\s*", "; "));
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted while " + program + " ran", e);
-    } finally {
-      Files.deleteIfExists(output);
-    }
+    stop(folder, mode);
+  }
+
+  /** Starts it again at the same port. */
+  void restart() throws IOException {
+    shutDown("fast");
+    launch(port);
+  }
+
+  /** Its files are damaged, so closing removes them. */
+  void discard() {
+    keepsFiles = false;
   }
 
   private void createDatabase() throws IOException {
@@ -399,23 +391,45 @@ public final class PostgresServer implements AutoCloseable {
     return url(database) + "?user=" + SUPERUSER + "&password=" + password;
   }
 
+  /**
+   * Replaces its database by one of this name, in which all of PostgreSQL's functions may be
+   * called.
+   *
+   * @return its address for a user who is no superuser
+   */
+  public String plainDatabase(String name) throws SQLException {
+    on("template1").administer("DROP DATABASE " + DATABASE);
+    on("template1").administer("DROP DATABASE postgres");
+    on("template1")
+        .administer(
+            "CREATE DATABASE " + Dialect.quoted(name) + " TEMPLATE template0 OWNER " + USER);
+    return url(URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20"))
+        + "?user="
+        + USER
+        + "&password="
+        + password;
+  }
+
   /** An engine on the server's database, which ends the server when it is closed. */
   public PostgresEngine engine() {
     return new PostgresEngine(url(database), USER, password, this);
   }
 
-  /** Stops the server and removes its files, or drops a {@link #scratch} database. */
+  /** Stops the server, or drops a {@link #scratch} database. */
   @Override
   public void close() {
     try {
-      if (database.equals(DATABASE)) {
-        removeOld();
+      if (!database.equals(DATABASE)) {
+        on(DATABASE).administer("DROP DATABASE IF EXISTS " + database + " WITH (FORCE)");
+      } else if (keepsFiles) {
+        shutDown("fast");
       } else {
-        new PostgresServer(bin, folder, port, password)
-            .administer("DROP DATABASE IF EXISTS " + database + " WITH (FORCE)");
+        Files.deleteIfExists(folder.path().resolve(COMPLETE));
+        shutDown("immediate");
+        folder.remove();
       }
     } catch (IOException e) {
-      LOG.warn("the files of a PostgreSQL server in {} cannot be removed", folder, e);
+      LOG.warn("the PostgreSQL in {} cannot be stopped or removed", folder.path(), e);
     } catch (SQLException e) {
       LOG.debug("{} ends with its server", database, e);
     }

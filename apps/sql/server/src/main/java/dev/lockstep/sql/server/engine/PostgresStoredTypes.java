@@ -89,6 +89,12 @@ final class PostgresStoredTypes {
         .forEach(each -> tables.put(each.getKey(), each.getValue()));
   }
 
+  /** A text for each composite type and each label that a table stores. */
+  Set<String> shapesOf(long table) {
+    Table found = tables.get(table);
+    return found == null ? Set.of() : found.shapes;
+  }
+
   /** Refuses a schema change made since then if it has left rows that would not load. */
   void recheckChanged(Connection connection, CatalogRows rows) throws SQLException {
     if (tables.isEmpty()) {

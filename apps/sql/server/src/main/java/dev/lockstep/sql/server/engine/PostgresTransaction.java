@@ -150,6 +150,10 @@ final class PostgresTransaction implements EngineTransaction {
 
   @Override
   public void commit() throws SQLException {
+    commit(null);
+  }
+
+  void commit(CommitMark markOrNull) throws SQLException {
     if (connection.jdbc().unwrap(BaseConnection.class).getTransactionState()
         != TransactionState.OPEN) {
       rollback();
@@ -157,7 +161,11 @@ final class PostgresTransaction implements EngineTransaction {
     }
     boolean committed = false;
     try {
-      connection.commit();
+      if (markOrNull == null) {
+        connection.commit();
+      } else {
+        PostgresMarks.commit(connection, markOrNull);
+      }
       committed = true;
     } finally {
       if (committed) {

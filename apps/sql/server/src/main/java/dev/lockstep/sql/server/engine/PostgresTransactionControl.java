@@ -3,6 +3,7 @@ package dev.lockstep.sql.server.engine;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlParameter;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.time.Instant;
@@ -62,6 +63,10 @@ public final class PostgresTransactionControl {
         .formatted(Instant.EPOCH.plus(timeMicros, ChronoUnit.MICROS), timeMicros + " " + seed);
   }
 
+  public TableReader reader(TableInfo table) {
+    return new TableReader(connection, table, control.placedByOid());
+  }
+
   /** Moves sequences. All transactions see that at once, so callers take turns. */
   public void position(Map<String, SequenceState> sequences) throws SQLException {
     PostgresCatalog.position(connection.jdbc(), sequences);
@@ -87,10 +92,17 @@ public final class PostgresTransactionControl {
           totals[1] = row.getBigDecimal(2).longValue();
         });
     boolean hasRows = totals[0] <= bytesMax;
-    RowChanges changes = hasRows ? readWritten() : new RowChanges();
+    RowChanges changes = new RowChanges();
+    if (hasRows) {
+      readWritten(changes::count);
+    }
     Set<String> tables = hasRows ? changes.tables() : writtenTables();
-    connection.runPrepared("DELETE FROM " + WRITTEN + "; SET LOCAL lockstep.recording = 'off'");
+    forgetWritten();
     return new Recording(totals[1], changes, tables, hasRows);
+  }
+
+  void forgetWritten() throws SQLException {
+    connection.runPrepared("DELETE FROM " + WRITTEN + "; SET LOCAL lockstep.recording = 'off'");
   }
 
   private Set<String> writtenTables() throws SQLException {
@@ -102,23 +114,21 @@ public final class PostgresTransactionControl {
     return tables;
   }
 
-  private RowChanges readWritten() throws SQLException {
-    RowChanges changes = new RowChanges();
-    PostgresCatalog.each(
-        connection.jdbc(),
+  void readWritten(RowSink sink) throws SQLException {
+    connection.forEachRow(
         "SELECT n.nspname, c.relname, sign, content" + NAMED,
+        ResultSet::getString,
         row ->
             count(
                 control,
-                changes,
-                DatabaseSchema.name(row.getString(1), row.getString(2)),
-                row.getString(4),
-                row.getInt(3)));
-    return changes;
+                sink,
+                DatabaseSchema.name((String) row[0], (String) row[1]),
+                (String) row[3],
+                Integer.parseInt((String) row[2])));
   }
 
   /** Notes a row that was added to a table (1) or removed from it (-1). */
-  static void count(PostgresControl control, RowChanges changes, String name, String text, int sign)
+  static void count(PostgresControl control, RowSink changes, String name, String text, int sign)
       throws SQLException {
     TableInfo table = control.layout().tables().get(name);
     if (table == null || table.stored().isEmpty()) {

@@ -155,6 +155,7 @@ public final class PostgresWorkspace {
   private final Set<String> lockedAsWriter = new HashSet<>();
 
   private boolean mayHaveSnapshot;
+  private @Nullable RowSink sink;
 
   PostgresWorkspace(
       PostgresWorkspaces view, PostgresTransaction transaction, boolean readsCommitted)
@@ -167,6 +168,17 @@ public final class PostgresWorkspace {
     connection.listen(this::hear);
     if (readsCommitted) {
       pending.append("SET TRANSACTION ISOLATION LEVEL READ COMMITTED; ");
+    }
+  }
+
+  /** From now on the rows of bulk statements go there, however many they are. */
+  public void reportTo(RowSink rows) {
+    sink = rows;
+  }
+
+  private void report() throws SQLException {
+    if (sink != null) {
+      transaction.control().readWritten(sink);
     }
   }
 
@@ -435,7 +447,7 @@ public final class PostgresWorkspace {
         default ->
             PostgresTransactionControl.count(
                 control,
-                trace.rows,
+                trace.rows::count,
                 DatabaseSchema.name(each.schema, each.name),
                 each.content,
                 each.kind == '+' ? 1 : -1);
@@ -452,6 +464,7 @@ public final class PostgresWorkspace {
   public PostgresTransactionControl.Recording recorded(int bytesMax) throws SQLException {
     useFixedSettings();
     entered = null;
+    report();
     return transaction.control().stopRecording(bytesMax);
   }
 
@@ -463,11 +476,15 @@ public final class PostgresWorkspace {
    * behind {@link #recorded}.
    */
   public Sum executeSumming(String sql, List<SqlParameter> values) throws SQLException {
-    connection.run("SET LOCAL lockstep.recording = 'off'");
+    if (sink == null) {
+      connection.run("SET LOCAL lockstep.recording = 'off'");
+    }
     Object[] row =
         transaction.execute(sql, values, 0, SqlStatement.Keys.NONE).rowsOrNull().rows().getFirst();
     useFixedSettings();
     entered = null;
+    report();
+    transaction.control().forgetWritten();
     Set<String> written = lockedAsWriter();
 
     return new Sum(
@@ -672,9 +689,13 @@ public final class PostgresWorkspace {
     connection.cancel();
   }
 
-  /** Commits all that was done. */
-  public void commit() throws SQLException {
-    transaction.commit();
+  /**
+   * Commits all that was done.
+   *
+   * @param mark null within the outer transaction, which has its own
+   */
+  public void commit(@Nullable CommitMark mark) throws SQLException {
+    transaction.commit(mark);
   }
 
   /** Undoes it, unless it is committed. */

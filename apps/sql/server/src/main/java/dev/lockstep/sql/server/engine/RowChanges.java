@@ -52,6 +52,18 @@ public final class RowChanges {
     later.counts.forEach((table, rows) -> rows.forEach((row, copies) -> count(table, row, copies)));
   }
 
+  /** Hands over the rows that were removed, and then those that were added. */
+  public void forEach(RowSink sink) {
+    for (int sign : new int[] {-1, 1}) {
+      counts.forEach((table, rows) ->
+          rows.forEach((row, copies) -> {
+            if (Integer.signum(copies) == sign) {
+              sink.count(table, bytesOf(row), copies);
+            }
+          }));
+    }
+  }
+
   /** The sequences that the step set. May be changed. */
   public Map<String, SequenceState> sequences() {
     return sequences;

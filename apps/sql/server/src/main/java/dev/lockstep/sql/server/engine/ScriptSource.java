@@ -3,7 +3,6 @@ package dev.lockstep.sql.server.engine;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -13,24 +12,6 @@ import org.jspecify.annotations.Nullable;
 /** The parts of an export that depend on the engine, the same on all replicas. */
 @NullMarked
 public final class ScriptSource {
-  private static final String POSTGRES_SUSPENSIONS =
-      """
-      SELECT format('ALTER TABLE %s DROP CONSTRAINT %I', conrelid::regclass, conname),
-          format('ALTER TABLE %s ADD CONSTRAINT %I %s', conrelid::regclass, conname,
-              pg_get_constraintdef(oid))
-      FROM pg_constraint WHERE contype = 'f' AND conparentid = 0
-      UNION ALL
-      SELECT format('ALTER TABLE %s DISABLE TRIGGER %I', tgrelid::regclass, tgname),
-          format('ALTER TABLE %s ENABLE %sTRIGGER %I', tgrelid::regclass,
-              CASE tgenabled WHEN 'A' THEN 'ALWAYS ' ELSE '' END, tgname)
-      FROM pg_trigger t JOIN pg_class c ON c.oid = tgrelid
-      WHERE NOT tgisinternal AND tgenabled IN ('O', 'A') AND relkind = 'r' AND tgname <> '\
-      """
-          + EngineControl.OWN_SCHEMA
-          + "'";
-
-  /** A foreign key or a trigger, which must be out of the way while rows are loaded. */
-  public record Suspension(String suspend, String resume) {}
 
   private final JdbcConnection connection;
   private @Nullable ResultSet rows;
@@ -64,20 +45,6 @@ public final class ScriptSource {
         + ", "
         + state.called()
         + ")";
-  }
-
-  /** All foreign keys and triggers. */
-  public List<Suspension> suspensions() throws SQLException {
-    List<Suspension> all = new ArrayList<>();
-    // With this path the catalogue's functions qualify every name.
-    connection.run("SAVEPOINT lockstep_export; SET LOCAL search_path = pg_catalog");
-    PostgresCatalog.each(
-        connection.jdbc(),
-        POSTGRES_SUSPENSIONS,
-        row -> all.add(new Suspension(row.getString(1), row.getString(2))));
-    connection.run("ROLLBACK TO lockstep_export; RELEASE lockstep_export");
-    all.sort(Comparator.comparing(Suspension::suspend));
-    return all;
   }
 
   /** Starts to read a table, and returns its name with its column list. */

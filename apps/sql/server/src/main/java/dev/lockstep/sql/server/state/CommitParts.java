@@ -31,7 +31,7 @@ public final class CommitParts {
   /** Smaller parts are joined, so that a list of them takes little more than their bytes. */
   private static final int PIECE_BYTES_MIN = 1 << 16;
 
-  /** Its pieces never change, so a {@code Base} needs no copy of them. */
+  /** Its pieces never change, so a snapshot needs no copy of them. */
   private record Partial(int total, long heardMicros, List<byte[]> pieces) {}
 
   private final Map<TransactionKey, Partial> partial = new LinkedHashMap<>();

@@ -123,6 +123,17 @@ public final class Database implements Analyzer.Source {
     refresh();
   }
 
+  /** The engine need not have this state yet. */
+  public void setState(ReplicatedState next) {
+    state = next;
+  }
+
+  /** The engine has the state already. No transaction is open. */
+  public void resume() throws SQLException {
+    engine.resume();
+    refresh();
+  }
+
   public Sequences sequences() {
     return state.sequences;
   }

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A schema change that a start repeats.
+ * A schema change that a rebuild repeats.
  *
  * @param sql as an export shows it
  * @param engineSql as the engine gets it; empty if that is the same

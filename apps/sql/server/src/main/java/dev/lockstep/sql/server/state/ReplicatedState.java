@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.state;
 
+import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
@@ -7,6 +8,9 @@ import dev.lockstep.sql.message.Isolation;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.server.engine.DatabaseLocale;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -21,6 +25,11 @@ public final class ReplicatedState {
 
   /** How often a client was believed that it suspects the master, and when last. */
   record Suspicions(int count, long lastMicros) {}
+
+  /** The first four bytes of a snapshot. Lower ones belong to an {@code EarlierDatabase}. */
+  public static final int FORMAT = 7;
+
+  private static final int BYTES_MAX = 1 << 30;
 
   /** The system property with which an operator accepts another locale than the group's. */
   private static final String ACCEPTED_LOCALE = "lockstep.sql.accept-locale";
@@ -38,6 +47,12 @@ public final class ReplicatedState {
 
   public long commands;
 
+  /** Stands for the verdicts on all commits that have reached the engines. */
+  public long lineage;
+
+  /** What {@code StoreQuota} keeps; empty until the managers set a quota. */
+  public byte[] quota = new byte[0];
+
   /** The digest of the databases' locale; empty until a client has recorded it. */
   public byte[] locale = new byte[0];
 
@@ -46,9 +61,6 @@ public final class ReplicatedState {
 
   public Isolation frontIsolation = Isolation.READ_COMMITTED;
 
-  /**
-   * They change only where a {@code Base} begins, so its commands can be repeated without a view.
-   */
   public Members members;
 
   long epoch;
@@ -69,6 +81,7 @@ public final class ReplicatedState {
   public final Sequences sequences = new Sequences();
   public final AdvisoryLeases locks = new AdvisoryLeases();
   final CommitHistory history = new CommitHistory();
+  public final StoredRows rows = new StoredRows();
   public final CommitParts parts = new CommitParts();
 
   private final List<Definition> definitions = new ArrayList<>();
@@ -142,12 +155,67 @@ public final class ReplicatedState {
     return Collections.unmodifiableList(definitions);
   }
 
+  /** The definitions after so many, and the sequences: all that a script changes beside rows. */
+  public byte[] encodeSince(int count) {
+    ByteWriter out = new ByteWriter();
+    writeSince(count, out);
+    return out.toByteArray();
+  }
+
+  private void writeSince(int count, ByteWriter out) {
+    out.i32(definitions.size() - count);
+    for (int i = count; i < definitions.size(); i++) {
+      definitions.get(i).write(out);
+      footprints.get(i).write(out);
+    }
+    sequences.write(out);
+  }
+
+  /** Takes up what {@link #encodeSince} gave. */
+  public void add(ByteReader in) throws RefusedException {
+    for (int i = in.count(2 * Long.BYTES); i > 0; i--) {
+      define(Definition.read(in), Footprint.read(in));
+    }
+    Sequences read = new Sequences();
+    read.read(in);
+    sequences.returnTo(read);
+  }
+
+  /** Writes it as it is now. The store has the rows. */
+  public Snapshot snapshot() {
+    List<byte[]> pieces = encode();
+    return to -> {
+      DataOutputStream out = new DataOutputStream(to);
+      out.writeInt(FORMAT);
+      out.writeInt(CommitParts.lengthOf(pieces));
+      for (byte[] piece : pieces) {
+        out.write(piece);
+      }
+    };
+  }
+
+  /** Reads what a {@link #snapshot} wrote. */
+  public static ReplicatedState read(DataInputStream in) throws IOException, RefusedException {
+    int format = in.readInt();
+    if (format != FORMAT) {
+      throw new IOException(
+          "the state has the format " + format + ", but this release reads formats 1 to " + FORMAT);
+    }
+    int length = in.readInt();
+    if (length < 0 || length > BYTES_MAX) {
+      throw new IOException("the state is impossibly long");
+    }
+    return decode(in.readNBytes(length));
+  }
+
   /** In pieces that follow each other. */
-  public List<byte[]> encode() {
+  List<byte[]> encode() {
     ByteWriter out = new ByteWriter();
     members.write(out);
     out.i64(version)
         .i64(commands)
+        .i64(lineage)
+        .bytes(quota)
         .bytes(locale)
         .u8(sessionIsolation.ordinal())
         .u8(frontIsolation.ordinal());
@@ -159,12 +227,9 @@ public final class ReplicatedState {
             .i64(of.lastMicros));
     out.i32(benched.size());
     benched.forEach(out::i32);
-    out.i64(benchings).i64(notified).i32(definitions.size());
-    for (int i = 0; i < definitions.size(); i++) {
-      definitions.get(i).write(out);
-      footprints.get(i).write(out);
-    }
-    sequences.write(out);
+    out.i64(benchings).i64(notified);
+    writeSince(0, out);
+    rows.encode(out);
     locks.write(out);
     locks.writeShared(out);
     history.write(out);
@@ -173,11 +238,13 @@ public final class ReplicatedState {
     return pieces;
   }
 
-  public static ReplicatedState decode(byte[] encoded) throws RefusedException {
+  static ReplicatedState decode(byte[] encoded) throws RefusedException {
     ByteReader in = new ByteReader(encoded);
     ReplicatedState state = new ReplicatedState(Members.read(in));
     state.version = in.i64();
     state.commands = in.i64();
+    state.lineage = in.i64();
+    state.quota = in.bytes(2 * Long.BYTES);
 
     state.locale = in.bytes(ResultHash.BYTES);
     state.sessionIsolation = in.constant(Isolation.values());
@@ -191,10 +258,8 @@ public final class ReplicatedState {
     }
     state.benchings = in.i64();
     state.notified = in.i64();
-    for (int i = in.count(2 * Long.BYTES); i > 0; i--) {
-      state.define(Definition.read(in), Footprint.read(in));
-    }
-    state.sequences.read(in);
+    state.add(in);
+    state.rows.decode(in);
     state.locks.read(in);
     state.locks.readShared(in);
     state.history.read(in);

@@ -32,9 +32,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers an {@link ExportRequest} for one transaction. The script repeats all DDL statements,
- * removes foreign keys and disables triggers, has the rows of the snapshot, and restores the keys
- * and triggers. The schema must be that of the snapshot.
+ * Answers an {@link ExportRequest} for one transaction. The answer has the definitions that make
+ * the schema, and then the rows of the snapshot. The schema must be that of the snapshot.
  */
 @NullMarked
 public final class Export {
@@ -53,7 +52,7 @@ public final class Export {
 
   private final Deque<String> before = new ArrayDeque<>();
   private final Deque<TableInfo> tables = new ArrayDeque<>();
-  private final Deque<String> after = new ArrayDeque<>();
+
   private @Nullable ScriptSource source;
   private int pagesRead;
   private List<Object[]> last = List.of();
@@ -101,7 +100,7 @@ public final class Export {
   private void fill(List<Object[]> page) throws SQLException, RefusedSql {
     ScriptSource rows = source == null ? begin() : source;
     for (long characters = 0; characters < PAGE_CHARACTERS; ) {
-      Part part = Part.STATEMENT;
+      Part part = Part.DEFINITION;
       String text = before.poll();
       if (text == null) {
         part = Part.ROW;
@@ -110,9 +109,6 @@ public final class Export {
       if (text == null && !tables.isEmpty()) {
         part = Part.TABLE;
         text = rows.open(tables.remove());
-      } else if (text == null) {
-        part = Part.STATEMENT;
-        text = after.poll();
       }
       if (text == null) {
         return;
@@ -132,11 +128,7 @@ public final class Export {
       schema = use(each.schema(), schema);
       before.add(database.engine().control().withoutOwnFunctions(each.sql()));
     }
-    use("", schema);
-    for (ScriptSource.Suspension each : begun.suspensions()) {
-      before.add(each.suspend());
-      after.add(each.resume());
-    }
+
     tables.addAll(database.tables());
     source = begun;
     return begun;

@@ -3,6 +3,7 @@ package dev.lockstep.sql.server.transaction;
 import dev.lockstep.sql.message.Certificate;
 import dev.lockstep.sql.message.SessionMessage.Header;
 import dev.lockstep.sql.message.SessionMessage.Position;
+import dev.lockstep.sql.server.engine.CommitMark;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import dev.lockstep.sql.server.engine.PostgresWorkspaces;
 import dev.lockstep.sql.server.state.Database;
@@ -62,9 +63,6 @@ public final class Workspace {
 
   private long aliveNanos = System.nanoTime();
 
-  /** Since when its effects include a definition; null while they do not. */
-  private volatile @Nullable Long definingSinceNanos;
-
   public Workspace(Database database, WorkspaceHost host) {
     engines = database.workspaces();
     committed = WorkspaceSchema.of(database);
@@ -103,12 +101,6 @@ public final class Workspace {
   /** The sum of {@link StatementEffect#heapBytes}. */
   long heapBytes() {
     return chain.getLast().heapBytes;
-  }
-
-  /** For how long its effects have included a definition. Any thread. */
-  long definingNanos(long now) {
-    Long since = definingSinceNanos;
-    return since == null ? 0 : now - since;
   }
 
   /** The replica's at the first effect. */
@@ -272,7 +264,6 @@ public final class Workspace {
     chain.subList(savepoints.getLast().count + 1, chain.size()).clear();
     schema = savepoints.getLast().schema;
     lastCall = savepoints.getLast().call;
-    definingSinceNanos = schema().isChanged() ? definingSinceNanos : null;
   }
 
   /** The statement that was just run stands, with its locks. */
@@ -292,8 +283,7 @@ public final class Workspace {
   /** Adds the effect of that statement. */
   public void add(byte[] effect, long heapBytes, Set<String> closed, WorkspaceSchema after) {
     schema = after;
-    if (schema.isChanged() && definingSinceNanos == null) {
-      definingSinceNanos = System.nanoTime();
+    if (schema.isChanged()) {
       host.onDefined(this);
     }
     tenure = count() == 0 ? host.tenure() : tenure;
@@ -322,9 +312,9 @@ public final class Workspace {
     }
   }
 
-  public synchronized void commit() throws SQLException {
+  public synchronized void commit(CommitMark mark) throws SQLException {
     try {
-      Objects.requireNonNull(engine).commit();
+      Objects.requireNonNull(engine).commit(mark);
     } catch (SQLException e) {
       host.endTenure();
       throw e;
@@ -353,7 +343,7 @@ public final class Workspace {
     lastCall = Position.NO_CALL;
     export = null;
     schema = committed;
-    definingSinceNanos = null;
+
     lacksLocks = false;
   }
 }

@@ -6,7 +6,6 @@ import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,7 @@ public final class WorkspaceHost {
 
   private final Overlaps overlaps = new Overlaps();
   private final Set<Workspace> prepared = ConcurrentHashMap.newKeySet();
-  private final AtomicInteger copies = new AtomicInteger();
+
   private volatile @Nullable Workspace definer;
   private volatile long settled;
   private volatile long announced;
@@ -72,11 +71,6 @@ public final class WorkspaceHost {
     return last != null
         && !last.equals(asking)
         && !sequences.stream().allMatch(last.schema()::isShared);
-  }
-
-  /** How many checkpoints are being written. */
-  public AtomicInteger copies() {
-    return copies;
   }
 
   public Overlaps overlaps() {

@@ -68,12 +68,6 @@ public final class Workspaces implements AutoCloseable {
    */
   private static final long UNUSED_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-  /**
-   * For how long a transaction with definitions is sure to keep its locks, if a checkpoint may be
-   * waiting for them.
-   */
-  private static final long DEFINING_NANOS = TimeUnit.MINUTES.toNanos(5);
-
   private final class Slot {
     private final TransactionKey key;
     private final Workspace workspace = new Workspace(database, host);
@@ -456,7 +450,7 @@ public final class Workspaces implements AutoCloseable {
   /** Ends statements that are to stop or must not wait, and transactions whose clients are gone. */
   private void tick() {
     long now = System.nanoTime();
-    makeWayForCheckpoint(now);
+
     List<WorkspaceTask> running = new ArrayList<>();
     synchronized (this) {
       for (Slot slot : List.copyOf(slots.values())) {
@@ -481,15 +475,6 @@ public final class Workspaces implements AutoCloseable {
       LOG.debug("replica {} cannot tell which statements wait for locks", self, e);
     }
     running.forEach(WorkspaceTask::cancelIfStopped);
-  }
-
-  /** Ends the transactions whose definitions may have held a checkpoint up for too long. */
-  public synchronized void makeWayForCheckpoint(long nowNanos) {
-    if (host.copies().get() > 0) {
-      slots.values().stream()
-          .filter(slot -> slot.workspace.definingNanos(nowNanos) > DEFINING_NANOS)
-          .forEach(this::expire);
-    }
   }
 
   /** Ends a transaction although its client has not asked for that. */
@@ -533,8 +518,8 @@ public final class Workspaces implements AutoCloseable {
   // ---- for the order
 
   /**
-   * A command is over, and requests go on. The standing is null while the database awaits its
-   * migration.
+   * A command is over, and requests go on. The standing is null while the engine lacks the state,
+   * as before its migration.
    */
   public synchronized void resume(@Nullable Standing now) {
     standing = now;

@@ -7,14 +7,18 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ExternalSortTest {
+  @TempDir Path folder;
+
   /** Replicas with different heaps must write the same checkpoint. */
   @ParameterizedTest
   @ValueSource(longs = {0, 1_000, 5_000, Long.MAX_VALUE})
@@ -22,7 +26,7 @@ class ExternalSortTest {
     Random random = new Random(1);
     List<byte[]> expected = new ArrayList<>();
     List<byte[]> sorted = new ArrayList<>();
-    try (ExternalSort sort = new ExternalSort(bytesMax)) {
+    try (ExternalSort sort = new ExternalSort(folder, bytesMax)) {
       for (int i = 0; i < 300; i++) {
         byte[] row = new byte[random.nextInt(4)];
         random.nextBytes(row);
@@ -42,7 +46,7 @@ class ExternalSortTest {
     runs.setAccessible(true);
     byte[] row = {9, 8, 7, 6, 5, 4};
     for (int position = 0; position < Integer.BYTES + row.length; position++) {
-      try (ExternalSort sort = new ExternalSort(0)) {
+      try (ExternalSort sort = new ExternalSort(folder, 0)) {
         sort.add(row);
         FileChannel run = (FileChannel) ((List<?>) runs.get(sort)).get(0);
         run.write(ByteBuffer.allocate(Integer.BYTES).putInt(0, garbage), position);

@@ -10,26 +10,26 @@ class FingerprintsTest {
 
   private static byte[] executed(long position, long checksum) {
     Fingerprints peer = new Fingerprints();
-    peer.onExecuted(position, checksum, true);
-    peer.onExecuted(position + 5, 0, false);
+    peer.onExecuted(position, checksum);
+    peer.onExecuted(position + 5, 0);
     return peer.encode();
   }
 
   @Test
   void oneLyingPeerRaisesNoAlarm() {
-    own.onExecuted(7, 1, false);
-    own.compare(List.of(executed(7, 2), executed(7, 1), new byte[] {1, 2, 3}), 1);
+    own.onExecuted(1024, 1);
+    own.compare(List.of(executed(1024, 2), executed(1024, 1), new byte[] {1, 2, 3}), 1);
     assertThat(own.differ()).isFalse();
   }
 
   @Test
   void aDifferenceIsShownUntilAllTablesAreFoundEqual() {
-    own.onExecuted(7, 1, false);
-    own.compare(List.of(executed(7, 2), executed(7, 3)), 1);
-    own.onExecuted(8, 4, false);
+    own.onExecuted(1024, 1);
+    own.compare(List.of(executed(1024, 2), executed(1024, 3)), 1);
+    own.onExecuted(1025, 4);
     own.compare(List.of(own.encode(), own.encode()), 1);
     assertThat(own.differ()).isTrue();
-    own.onVerified(9, 5);
+    own.onVerified(1026, 5);
     own.compare(List.of(own.encode(), own.encode()), 1);
     assertThat(own.differ()).isFalse();
   }

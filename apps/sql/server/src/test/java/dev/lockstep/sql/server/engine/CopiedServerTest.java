@@ -13,22 +13,21 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 class CopiedServerTest {
   @Test
-  void discardingACopyLeavesTheServerRunning(@TempDir Path folder) throws Exception {
+  void stoppingACopyLeavesTheServerRunning(@TempDir Path folder) throws Exception {
     Path data = Files.createDirectories(folder.resolve("original/data"));
     Path copy = Files.createDirectories(folder.resolve("copy/data"));
     Process server = new ProcessBuilder("sleep", "600").directory(data.toFile()).start();
-    // For root, the files would be elsewhere.
-    String user = System.setProperty("user.name", "operator");
+
     try {
       for (Path each : List.of(data, copy)) {
         Files.writeString(each.resolve("postmaster.pid"), server.pid() + "\n" + data + "\n");
       }
       assertThat(PostgresServer.process(copy.getParent())).isEmpty();
-      PostgresServer.discard(copy.getParent());
+      PostgresServer.stop(copy.getParent());
       Path renamed = Files.move(data.getParent(), folder.resolve("renamed"));
       assertThat(PostgresServer.process(renamed)).contains(server.toHandle());
     } finally {
-      System.setProperty("user.name", user);
+
       server.destroyForcibly();
     }
   }

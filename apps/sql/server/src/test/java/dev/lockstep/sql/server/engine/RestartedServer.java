@@ -15,7 +15,7 @@ public final class RestartedServer {
     for (String setting : settings) {
       server.administer("ALTER SYSTEM SET " + setting);
     }
-    server.control("restart");
+    server.restart();
     return server;
   }
 }

@@ -2,7 +2,6 @@ package dev.lockstep.sql.tests.differential;
 
 import dev.lockstep.sql.client.SqlVerification;
 import dev.lockstep.sql.jdbc.LockstepDriver;
-import dev.lockstep.sql.server.SqlSettings;
 import dev.lockstep.sql.testkit.LocalSqlCluster;
 import java.io.UncheckedIOException;
 import java.sql.Connection;
@@ -24,8 +23,6 @@ final class Group implements Subject {
   /** Small, so that a restart loads recent rows from a checkpoint and replays little of the log. */
   private static final int CHECKPOINT_PERIOD = 48;
 
-  private static final int BASE_BYTES = 2_000;
-
   private static final long READY_NANOS = TimeUnit.SECONDS.toNanos(180);
 
   private final String name = "differential-" + UUID.randomUUID();
@@ -34,15 +31,12 @@ final class Group implements Subject {
   private final ScheduledExecutorService watchdog = Executors.newSingleThreadScheduledExecutor();
 
   Group(Engines engines) throws SQLException {
-    SqlSettings defaults = SqlSettings.defaults();
+
     cluster =
         LocalSqlCluster.builder()
             .engine(engines::forReplica)
             .folder(engines.newFolder())
             .checkpointPeriod(CHECKPOINT_PERIOD)
-            .sql(
-                new SqlSettings(
-                    defaults.transactionsMax(), defaults.transactionsPerClientMax(), BASE_BYTES))
             .start();
     LockstepDriver.name(name, cluster.client());
     connection = connect().orElseThrow();
