@@ -28,6 +28,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record PresentSchema(List<String> beforeRows, List<String> afterRows) {
 
+  /** Every database has it, and only the owner of that schema may repeat it. */
+  private static final String PUBLIC_COMMENT =
+      "COMMENT ON SCHEMA \"public\" IS 'standard public schema'";
+
   /**
    * @param database the name of the group's, which definitions may use
    */
@@ -116,7 +120,7 @@ record PresentSchema(List<String> beforeRows, List<String> afterRows) {
       parser.add(line, 0);
     }
     parser.end();
-    statements.removeIf(DumpRules::isIrrelevantSetting);
+    statements.removeIf(sql -> DumpRules.isIrrelevantSetting(sql) || sql.equals(PUBLIC_COMMENT));
     return statements;
   }
 }

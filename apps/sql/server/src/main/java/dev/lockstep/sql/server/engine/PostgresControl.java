@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class PostgresControl implements EngineControl {
   private static final String INSTALL =
       """
-      CREATE UNLOGGED TABLE @.written (relation oid, sign int, content text);
+      CREATE UNLOGGED TABLE @.written (relation oid, sign int, content text) WITH (toast_tuple_target = 8160);
       CREATE UNLOGGED TABLE @.schema_lock ()
       """
           .replace("@", OWN_SCHEMA);

@@ -153,22 +153,23 @@ public final class PostgresTransactionControl {
     List<@Nullable String> fields = new ArrayList<>();
     int at = 1;
     for (TableInfo.Column column : table.columns()) {
-      int start = at;
-      StringBuilder field = new StringBuilder();
-      for (boolean quoted = false;
-          quoted || (text.charAt(at) != ',' && text.charAt(at) != ')');
-          at++) {
-        char c = text.charAt(at);
-        if (c == '\\' || (c == '"' && quoted && text.charAt(at + 1) == '"')) {
-          field.append(text.charAt(++at));
-        } else if (c == '"') {
-          quoted = !quoted;
-        } else {
-          field.append(c);
+      String field;
+      if (text.charAt(at) == '"') {
+        StringBuilder unquoted = new StringBuilder();
+        for (at++; text.charAt(at) != '"' || text.charAt(at + 1) == '"'; at++) {
+          at += text.charAt(at) == '"' || text.charAt(at) == '\\' ? 1 : 0;
+          unquoted.append(text.charAt(at));
         }
+        at++;
+        field = unquoted.toString();
+      } else {
+        int end = text.indexOf(',', at);
+        field = text.substring(at, end < 0 ? text.length() - 1 : end);
+        at += field.length();
+        field = field.isEmpty() ? null : field;
       }
       if (!column.computed()) {
-        fields.add(at == start ? null : field.toString());
+        fields.add(field);
       }
       at++;
     }
