@@ -400,7 +400,7 @@ class ReleaseApplicationsTest extends GroupTest {
             "insert into item values (21, 'värde21'); select id || '=' || name || '.' from item;");
     assertThat(shown.code()).as(shown.err()).isZero();
     numbered("", 21).forEach((id, name) -> assertThat(shown.out()).contains(id + "=" + name + "."));
-    group.ok("sql verify @sql --no-load");
+    group.ok("sql verify @sql");
   }
 
   private void fabric() throws Exception {

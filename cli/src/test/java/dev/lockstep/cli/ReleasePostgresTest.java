@@ -111,7 +111,7 @@ class ReleasePostgresTest extends GroupTest {
         assertSequencesGoOn(statement, round);
       }
     }
-    group.ok("sql verify @g --no-load");
+    group.ok("sql verify @g");
   }
 
   private static void assertSequencesGoOn(Statement statement, int round) throws SQLException {

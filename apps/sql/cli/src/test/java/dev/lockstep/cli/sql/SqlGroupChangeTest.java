@@ -100,8 +100,7 @@ class SqlGroupChangeTest {
     }
     assertThat(processes.process(0).waitFor()).isZero();
     assertThat(Commands.run("sql", "replica", processes.replica(0).toString()).code()).isEqualTo(4);
-    assertThat(run("sql", "verify", shop))
-        .contains("Replicas [1, 2, 3, 4] agree", "checkpoints of replicas [1, 2, 3, 4] load");
+    assertThat(run("sql", "verify", shop)).contains("Replicas [1, 2, 3, 4] agree");
   }
 
   /** The statement is recorded, so members must sign for it. */
@@ -134,8 +133,7 @@ class SqlGroupChangeTest {
     run("sql", "up", shop);
     assertThat(shell("insert into t select count(*) + 1 from t; select 1000 + sum(id) from t"))
         .contains("1010");
-    assertThat(run("sql", "verify", shop))
-        .contains("Replicas [4, 5, 6, 8] agree", "checkpoints of replicas [4, 5, 6, 8] load");
+    assertThat(run("sql", "verify", shop)).contains("Replicas [4, 5, 6, 8] agree");
   }
 
   @Test
@@ -186,7 +184,7 @@ class SqlGroupChangeTest {
   void aRestoreReplacesFoundersWhoseSignaturesAreInTheLog() throws Exception {
     start();
     shell("create table t (id int primary key); insert into t select count(*) + 1001 from t");
-    run("sql", "verify", shop, "--no-load");
+    run("sql", "verify", shop);
     String backup = folder.resolve("backup").toString();
     run("backup", processes.replica(0).toString(), backup);
     for (int id = 0; id < 4; id++) {
@@ -200,7 +198,7 @@ class SqlGroupChangeTest {
     stale.close();
     assertThat(shell("insert into t select count(*) from t; select sum(id) from t"))
         .contains("1002");
-    assertThat(run("sql", "verify", shop)).contains("checkpoints of replicas [3, 4, 5, 6] load");
+    assertThat(run("sql", "verify", shop)).contains("Replicas [3, 4, 5, 6] agree");
   }
 
   @Test
@@ -213,8 +211,7 @@ class SqlGroupChangeTest {
           .write(processes.replica(4));
       processes.start(4);
       view("promote", "4");
-      assertThat(run("sql", "verify", shop, "--no-load"))
-          .contains("Replicas [0, 1, 2, 3, 4] agree");
+      assertThat(run("sql", "verify", shop)).contains("Replicas [0, 1, 2, 3, 4] agree");
       try (Connection direct = DriverManager.getConnection(own.address());
           ResultSet rows = direct.createStatement().executeQuery("select id from t")) {
         assertThat(rows.next()).isTrue();

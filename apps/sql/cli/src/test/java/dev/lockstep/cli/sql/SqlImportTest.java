@@ -10,8 +10,10 @@ import dev.lockstep.sql.testkit.LocalSqlCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -219,10 +221,45 @@ class SqlImportTest {
   }
 
   @Test
+  void anHeirKeepsItsNulls() throws IOException {
+    boolean allowsIt = PostgresInstallation.newest().orElseThrow().major() < 18;
+    load(
+        "create table elder (n int not null); create table heir () inherits (elder); alter table heir alter n drop not null;");
+    Path file = directory.resolve("heir.sql");
+    Commands.run("sql", "export", URL, file.toString());
+    assertThat(Files.readString(file).contains("\"heir\" ALTER \"n\" DROP NOT NULL;"))
+        .isEqualTo(allowsIt);
+  }
+
+  @Test
   void theShellTakesWhatPeopleSave() {
     String script = Character.toString(0xfeff) + "select $$a;b$$;\r\n-- the end\r\n";
     assertThat(rows(script)).isEqualTo("[[\"a;b\"]]");
     assertThat(Commands.run("sql", "shell", URL, "-e", "select 1;\n\nselect * from nowhere;").err())
         .startsWith("lockstep: line 3: ");
+  }
+
+  @Test
+  void anExportHasThePresentSchemaAndNotItsHistory() throws IOException {
+    load(
+        """
+        CREATE SCHEMA past;
+        CREATE TABLE past.audit (id uuid PRIMARY KEY DEFAULT public.uuid_generate_v4(), former text, gone int);
+        ALTER TABLE past.audit RENAME former TO "system_user";
+        ALTER TABLE past.audit DROP gone, ADD at timestamptz DEFAULT now(), ADD CHECK ("system_user" <> '');
+        INSERT INTO past.audit ("system_user") VALUES ('anna');
+        """);
+    Path file = directory.resolve("present.sql");
+    assertThat(Commands.run("sql", "export", URL, file.toString()).code()).isZero();
+    List<String> own =
+        Stream.of(Files.readString(file).split("(?m)^(?=CREATE |ALTER |COPY |SELECT |COMMENT )"))
+            .filter(statement -> statement.contains("\"past\""))
+            .toList();
+    assertThat(own)
+        .noneMatch(statement -> statement.matches("(?s).*(former|gone|lockstep_owns).*"));
+
+    assertThat(load("DROP SCHEMA past CASCADE;\n" + String.join("", own)).code()).isZero();
+    load("INSERT INTO past.audit (\"system_user\") VALUES ('ben');");
+    assertThat(rows("SELECT count(DISTINCT id), count(at) FROM past.audit")).isEqualTo("[[2,2]]");
   }
 }

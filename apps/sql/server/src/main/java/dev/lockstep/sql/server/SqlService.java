@@ -11,7 +11,6 @@ import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.api.StateSize;
-import dev.lockstep.api.StoreQuota;
 import dev.lockstep.api.VaryingReplies;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ViewFollower;
@@ -94,6 +93,7 @@ public final class SqlService
   private final OrderedCommands commands;
   private final Outcomes outcomes;
   private final Storage storage;
+  private final DamageScan damageScan;
 
   /** The view that has ordered the present batch, and its members. */
   private View viewOrNull;
@@ -145,6 +145,7 @@ public final class SqlService
     commands =
         new OrderedCommands(
             self, members, workspaces, storage, verification, outcomes, new Running());
+    damageScan = new DamageScan(self, database, commands.kept(), this::onBroken);
   }
 
   Workspaces workspaces() {
@@ -228,6 +229,9 @@ public final class SqlService
       if (workspaces.isVerified() && verification.hasRoom(client)) {
         EngineTransaction reader = database.begin("", Engine.Patience.UNLIMITED);
         verification.begin(position, client, reader, database.tables(), SqlService.this::onBroken);
+        if (members.faults() == 0) {
+          damageScan.ask(); // no peer can outvote it
+        }
       }
     }
 
@@ -304,16 +308,16 @@ public final class SqlService
   void hostOn(ServiceHost host) {
     host.runInBackground(
         () -> verification.fingerprints().watch(host, workspaces::isVerified, () -> members));
-    host.runInBackground(damageScan()::watch);
+    host.runInBackground(damageScan::watch);
   }
 
   DamageScan damageScan() {
-    return new DamageScan(self, database, commands.kept(), this::onBroken);
+    return damageScan;
   }
 
   @Override
   public long stateBytes() {
-    return StoreQuota.used(storage.store());
+    return database.state().rows.bytes(storage.store());
   }
 
   @Override

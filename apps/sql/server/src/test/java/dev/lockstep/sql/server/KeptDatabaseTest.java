@@ -207,6 +207,21 @@ class KeptDatabaseTest {
     }
   }
 
+  /** As after a file of the table was cut off. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"alter table t alter id type bigint", "alter table t drop constraint t_pkey"})
+  void aDefinitionDoesNotCarryLostRowsIntoTheStore(String definition) throws Exception {
+    byte[] checkpoint = replica.checkpoint();
+    replica.alter("delete from t");
+
+    assertThat(replica.define(definition)).isInstanceOf(SqlReply.Broken.class);
+
+    restart(checkpoint);
+    replica.replay();
+    assertThat(replica.rows("select v from t")).isEqualTo("[[a]]");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {

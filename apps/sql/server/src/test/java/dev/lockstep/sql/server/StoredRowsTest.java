@@ -101,6 +101,20 @@ class StoredRowsTest {
   }
 
   @Test
+  void aDefaultCountsInEachRowThatHasIt() throws Exception {
+    run("create table t (id int primary key); insert into t values (1), (2), (3)");
+    long before = replica.service.stateBytes();
+    run("alter table t add pad text default repeat('x', 1000); delete from t where id = 1");
+    replica.restore(replica.checkpoint());
+    assertThat(replica.service.stateBytes()).isEqualTo(before / 3 * 2 + 2000);
+    run("update t set pad = pad || 'y' where id = 2");
+    assertThat(replica.service.stateBytes())
+        .isBetween(before / 3 * 2 + 2001, before / 3 * 2 + 2010);
+    run("delete from t where id = 2; alter table t drop pad");
+    assertThat(replica.service.stateBytes()).isEqualTo(before / 3);
+  }
+
+  @Test
   void atItsQuotaADatabaseStillReadsAndDeletes() throws Exception {
     run("create table t (id int primary key, v text); create table u (id int)");
     run("large insert into t select x, 'aa' from generate_series(1, 300) x");
@@ -110,6 +124,7 @@ class StoredRowsTest {
         List.of(
             "insert into t values (0)",
             "update t set v = 'aaa' where id = 1",
+            "alter table t add pad text default 'x'",
             "create table c as select * from t")) {
       assertThat(((SqlReply.Failed) replica.run(sql)).failure().sqlState())
           .as(sql)

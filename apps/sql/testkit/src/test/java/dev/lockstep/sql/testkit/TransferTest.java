@@ -10,17 +10,21 @@ import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.client.SqlVerification;
 import dev.lockstep.sql.message.Isolation;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,11 +33,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @EnabledIf("dev.lockstep.sql.server.engine.PostgresServer#isInstalled")
 class TransferTest {
+  @TempDir private Path folder;
   private LocalSqlCluster cluster;
   private SqlClient client;
 
   private void start() throws SQLException {
-    cluster = LocalSqlCluster.builder().checkpointPeriod(40).start();
+    cluster = LocalSqlCluster.builder().folder(folder).checkpointPeriod(40).start();
     client = cluster.newClient(new SqlClientSettings(2_000, 60_000, 16));
     try (SqlSession session = client.openSession()) {
       run(
@@ -151,9 +156,9 @@ class TransferTest {
       threads.add(thread);
     }
     cluster.kill(2);
-    awaitCount(acknowledged, 60, failure);
+    outrunTheLog();
     cluster.restart(2);
-    awaitCount(acknowledged, 120, failure);
+    awaitCount(acknowledged, Arrays.stream(acknowledged).sum() + 60, failure);
     over.set(true);
     for (Thread thread : threads) {
       thread.join();
@@ -161,6 +166,9 @@ class TransferTest {
     assertThat(failure.get()).isNull();
     try (SqlSession session = client.openSession()) {
       awaitMember(2, session);
+      assertThat(events(2, "transfer_done")).isPositive();
+      System.out.println(
+          "[measured] wrong states that were refused: " + events(2, "transfer_blamed"));
       SqlVerification found = LocalSqlCluster.compareAll(client);
       assertThat(found.agreeing()).contains(2).hasSizeGreaterThanOrEqualTo(liar < 0 ? 4 : 3);
       for (int i = 0; i < acknowledged.length; i++) {
@@ -168,6 +176,29 @@ class TransferTest {
             .isEqualTo((int) acknowledged[i]);
       }
     }
+  }
+
+  /** Replicas also keep 4 MiB of decisions in memory, which would spare a peer the transfer. */
+  private void outrunTheLog() throws SQLException {
+    try (SqlSession session = client.openSession()) {
+      run(
+          session,
+          "INSERT INTO t (id, s) SELECT -n, repeat('x', 100000) FROM generate_series(1, 50) n");
+    }
+    cluster.checkpoint();
+  }
+
+  private long events(int replica, String name) {
+    return cluster
+        .replica(replica)
+        .replica()
+        .metrics()
+        .get("lockstep.protocol.events")
+        .tag("event", name)
+        .functionCounters()
+        .stream()
+        .mapToLong(each -> (long) each.count())
+        .sum();
   }
 
   private static boolean increment(SqlSession session, int id) throws SQLException {
@@ -187,9 +218,9 @@ class TransferTest {
   private static void awaitCount(
       long[] acknowledged, long wanted, AtomicReference<Exception> failure) {
     long since = System.nanoTime();
-    while (java.util.Arrays.stream(acknowledged).sum() < wanted && failure.get() == null) {
+    while (Arrays.stream(acknowledged).sum() < wanted && failure.get() == null) {
       assertThat(System.nanoTime() - since).isLessThan(TimeUnit.SECONDS.toNanos(90));
-      Thread.yield();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
     }
   }
 

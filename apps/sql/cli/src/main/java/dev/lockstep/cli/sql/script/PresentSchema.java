@@ -11,10 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -27,6 +29,23 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record PresentSchema(List<String> beforeRows, List<String> afterRows) {
+
+  private static final Pattern OWN_UUID =
+      DumpRules.statement("CREATE (?:OR REPLACE )?FUNCTION [^(]*\\buuid_generate_v4\\b");
+
+  /**
+   * Before version 18 an heir may allow nulls that its ancestors forbid, which pg_dump leaves out.
+   */
+  private static final String NULLABLE =
+      """
+      WITH RECURSIVE ancestors (heir, parent) AS (
+        SELECT inhrelid, inhparent FROM pg_inherits
+        UNION SELECT heir, inhparent FROM ancestors JOIN pg_inherits ON inhrelid = parent)
+      SELECT DISTINCT format('ALTER TABLE ONLY %s ALTER %I DROP NOT NULL', heir::regclass, own.attname)
+      FROM ancestors JOIN pg_attribute own ON own.attrelid = heir AND NOT own.attnotnull
+        JOIN pg_attribute above ON above.attrelid = parent AND above.attname = own.attname AND above.attnotnull
+      WHERE current_setting('server_version_num')::int < 180000 ORDER BY 1\
+      """;
 
   /** Every database has it, and only the owner of that schema may repeat it. */
   private static final String PUBLIC_COMMENT =
@@ -50,28 +69,42 @@ record PresentSchema(List<String> beforeRows, List<String> afterRows) {
     try (PostgresServer server =
         PostgresServer.start(programs, folder.resolve("postgres"), 0, "C")) {
       String address = server.plainDatabase(database);
-      define(address, definitions);
-      return new PresentSchema(
-          dump(programs, address, "pre-data"), dump(programs, address, "post-data"));
+      List<String> nullable = define(address, definitions);
+      List<String> beforeRows = dump(programs, address, "pre-data");
+      beforeRows.addAll(nullable);
+      return new PresentSchema(beforeRows, dump(programs, address, "post-data"));
     } finally {
       Files.deleteIfExists(folder);
     }
   }
 
-  private static void define(String address, List<String> definitions) throws SQLException {
+  /** Returns the statements of {@link #NULLABLE}. */
+  private static List<String> define(String address, List<String> definitions) throws SQLException {
     try (Connection connection = DriverManager.getConnection(address);
         Statement statement = connection.createStatement()) {
       statement.setEscapeProcessing(false);
       statement.execute("SET TIME ZONE 'UTC'; SET check_function_bodies = off");
+      boolean hasOwn = false;
       for (String sql : definitions) {
-        statement.execute(withoutExtension(sql));
+        hasOwn |= OWN_UUID.matcher(sql).lookingAt();
+        statement.execute(hasOwn ? sql : withoutExtension(sql));
       }
+      List<String> nullable = new ArrayList<>();
+      statement.execute("SET search_path = pg_catalog; SET quote_all_identifiers = on");
+      try (ResultSet rows = statement.executeQuery(NULLABLE)) {
+        while (rows.next()) {
+          nullable.add(rows.getString(1));
+        }
+      }
+      return nullable;
     } catch (RefusedSql e) {
       throw new SQLException(e.getMessage(), "42601", e);
     }
   }
 
-  /** A group has this function of the extension uuid-ossp built in, under any schema. */
+  /**
+   * A group has this function of the extension uuid-ossp built in, unless it has defined its own.
+   */
   private static String withoutExtension(String sql) throws RefusedSql {
     List<Token> tokens = Lexer.tokens(sql);
     StringBuilder text = new StringBuilder(sql);
@@ -80,7 +113,7 @@ record PresentSchema(List<String> beforeRows, List<String> afterRows) {
       if (tokens.get(at).isName()
           && tokens.get(at).bare().equalsIgnoreCase("uuid_generate_v4")
           && tokens.get(at + 1).text().equals("(")
-          && !tokens.get(first - 1).is("FUNCTION")) {
+          && !tokens.getFirst().is("DROP")) {
         text.replace(tokens.get(first).begin(), tokens.get(at).end(), "gen_random_uuid");
       }
     }

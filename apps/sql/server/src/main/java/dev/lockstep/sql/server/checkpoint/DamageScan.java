@@ -11,6 +11,8 @@ import dev.lockstep.sql.server.state.TableSums;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -33,6 +35,8 @@ public final class DamageScan {
   private final KeptDatabase kept;
   private final Consumer<DatabaseBroken> onDamaged;
 
+  private final Semaphore wishes = new Semaphore(0);
+
   private record Start(
       StoredTable table, List<Long> sums, long rebuilds, EngineTransaction snapshot) {}
 
@@ -48,12 +52,19 @@ public final class DamageScan {
   public void watch() {
     try {
       for (Duration pause = FIRST.multipliedBy(self % 64 + 1L); ; pause = PERIOD) {
-        Thread.sleep(pause);
+        if (wishes.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS)) {
+          wishes.drainPermits();
+        }
         scan();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Has {@link #watch} begin a scan now, or after the present one. Any thread. */
+  public void ask() {
+    wishes.release();
   }
 
   /** Reads all tables once. It rests for as long as it has read. */

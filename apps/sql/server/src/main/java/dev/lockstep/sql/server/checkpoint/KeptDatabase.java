@@ -45,6 +45,8 @@ public final class KeptDatabase {
    */
   private static final int CHECKPOINTS_KEPT = 3;
 
+  public static final String OTHER_HISTORY = "it has commits that this log does not lead to";
+
   private static final long INSTALLATION = (long) PostgresMarks.installation() << Integer.SIZE;
 
   private final int self;
@@ -98,7 +100,7 @@ public final class KeptDatabase {
     database.setState(empty);
     List<CommitMark> marks = marks();
     if (marks.isEmpty()) {
-      rebuildOrThrow();
+      rebuildOrThrow("it is new");
     } else {
       follow(marks);
       isFollowing = isCurrent; // a restore or a repair may still replace the data folder
@@ -110,8 +112,10 @@ public final class KeptDatabase {
     suspend();
     database.setState(state);
     state.requireLocale(database.locale());
-    if (!isVerified || !follow(marks())) {
-      rebuildOrThrow();
+    if (!isVerified) {
+      rebuildOrThrow("the state has come from a peer");
+    } else if (!follow(marks())) {
+      rebuildOrThrow("it is missing, damaged or not that of this checkpoint");
     }
   }
 
@@ -181,24 +185,27 @@ public final class KeptDatabase {
         && (next == null
             || next.timeMicros() < nowMicros
             || next.position() <= database.state().commands)) {
-      rebuild();
+      rebuild(OTHER_HISTORY);
     }
   }
 
   /** Makes the engine current, whatever it has. */
-  public void rebuild() {
+  public void rebuild(String reason) {
     try {
-      rebuildOrThrow();
+      rebuildOrThrow(reason);
     } catch (SQLException e) {
       throw new DatabaseBroken("the database cannot be rebuilt", e);
     }
   }
 
-  private void rebuildOrThrow() throws SQLException {
+  private void rebuildOrThrow(String reason) throws SQLException {
     suspend();
     if (!database.state().definitions().isEmpty()) {
       LOG.info(
-          "replica {}: rebuilding its database from {} stored rows", self, storage.store().size());
+          "replica {}: rebuilding its database from {} stored rows, because {}",
+          self,
+          storage.store().size(),
+          reason);
     }
     replacing.lock();
     try {
@@ -242,7 +249,7 @@ public final class KeptDatabase {
     isVerified = verified;
     if (verified && provisionalSince >= 0) {
       if (database.history().hasDefinitionSince(provisionalSince)) {
-        rebuild();
+        rebuild("the schema has changed before the state was verified");
       } else {
         vouch();
       }
@@ -290,7 +297,8 @@ public final class KeptDatabase {
         }
         return hasFailed ? failed : null;
       } else if (known != null) {
-        rebuildOrThrow();
+        rebuildOrThrow(
+            known.tag() == tag(ifCommitted) ? "a journal is missing or damaged" : OTHER_HISTORY);
       }
       SqlReply failure = execute.apply(new CommitMark(state.commands, nowMicros, tag(ifCommitted)));
       if (failure != null) {

@@ -43,6 +43,9 @@ public final class ScriptRows {
   /** By the id of a table, what the script adds to the store. */
   private final Map<Long, Long> growth = new HashMap<>();
 
+  /** The same for the number of its rows. */
+  private final Map<Long, Long> addedRows = new HashMap<>();
+
   /** Gives rows in any order. */
   public interface Source<T> {
     T writeTo(RowSink sink) throws SQLException, RefusedSql;
@@ -73,7 +76,12 @@ public final class ScriptRows {
 
   private void add(long table, byte[] row, int copies) {
     growth.merge(table, copies * ((long) row.length + StoredRows.ROW_OVERHEAD_BYTES), Long::sum);
+    addedRows.merge(table, (long) copies, Long::sum);
     unchecked(() -> journal.add(table, row, copies));
+  }
+
+  private long rowsOf(StoredTable table) {
+    return stored.rowsOf(table.id()) + addedRows.getOrDefault(table.id(), 0L);
   }
 
   /** Notes the rows that the engine reports, and returns what their source does. */
@@ -90,16 +98,20 @@ public final class ScriptRows {
   }
 
   /**
-   * Notes what a definition has done to the tables, given their shapes before it. Returns the new
-   * ones.
+   * Notes what a definition has done to the tables, given their shapes before it.
+   *
+   * @param empties whether it may have removed rows
+   * @return the new shapes
    */
-  public List<TableShape> onDefined(List<TableShape> before) throws SQLException, RefusedSql {
+  public List<TableShape> onDefined(List<TableShape> before, boolean empties)
+      throws SQLException, RefusedSql {
     List<TableShape> now = database.engine().control().shapes();
     Map<Long, TableShape> earlier =
         before.stream().collect(Collectors.toMap(TableShape::oid, shape -> shape));
     Map<String, StoredTable> next = new HashMap<>();
     Map<String, StoredTable> gone = new TreeMap<>(tables);
     List<TableInfo> fresh = new ArrayList<>();
+    Map<String, Long> dueRows = new TreeMap<>();
     for (TableShape shape : now) {
       TableShape old = earlier.get(shape.oid());
       String name = shape.table().qualified();
@@ -109,6 +121,9 @@ public final class ScriptRows {
       if (old == null || was == null) {
         table = StoredTable.of(++lastId, name, shape.numbers().size(), shape.key());
         fresh.add(shape.table());
+        if (old != null && !empties) {
+          dueRows.put(name, rowsOf(table(old.table().qualified())));
+        }
       } else {
         table = altered(was, old, shape);
       }
@@ -131,6 +146,13 @@ public final class ScriptRows {
                 return true;
               }));
     }
+    // A file that was cut off at the end of a page shows no other sign.
+    for (Map.Entry<String, Long> due : dueRows.entrySet()) {
+      if (rowsOf(table(due.getKey())) != due.getValue()) {
+        throw new SQLException(
+            "table " + due.getKey() + " has other rows than were committed", Engine.DAMAGED);
+      }
+    }
     return now;
   }
 
@@ -144,11 +166,17 @@ public final class ScriptRows {
     for (int i = kept; i < numbers.size(); i++) {
       added.add(any == null ? null : (String) any[i]);
     }
-    return was.altered(
-        shape.table().qualified(),
-        place -> numbers.contains(old.numbers().get(place)),
-        added,
-        shape.key());
+    StoredTable table =
+        was.altered(
+            shape.table().qualified(),
+            place -> numbers.contains(old.numbers().get(place)),
+            added,
+            shape.key());
+    for (StoredTable.Column each :
+        table.columns().subList(was.columns().size(), table.columns().size())) {
+      growth.merge(table.id(), rowsOf(table) * each.missingBytes(), Long::sum);
+    }
+    return table;
   }
 
   private interface Reading<T extends @Nullable Object> {

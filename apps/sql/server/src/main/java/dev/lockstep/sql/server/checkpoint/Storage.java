@@ -27,8 +27,8 @@ public record Storage(SortedStore store, StoreQuota quota, Path folder) {
   }
 
   /** Why a commit that adds so many bytes is refused; null if it is not. */
-  public @Nullable SqlReply refusalOf(long growth) {
-    long after = StoreQuota.used(store) + growth;
+  public @Nullable SqlReply refusalOf(StoredRows rows, long growth) {
+    long after = rows.bytes(store) + growth;
     long limit = quota.bytes().orElse(Long.MAX_VALUE);
     return growth > 0 && after > limit
         ? SqlReply.Failed.of(

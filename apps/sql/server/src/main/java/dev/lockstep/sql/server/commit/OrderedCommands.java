@@ -89,7 +89,7 @@ public final class OrderedCommands {
   /** A replica answers reads only after its log, so an engine that is not current never will be. */
   public SqlReply ask(byte[] query) throws RefusedException {
     if (!kept.isCurrent()) {
-      kept.rebuild();
+      kept.rebuild(KeptDatabase.OTHER_HISTORY);
       resume();
     }
     return questions.answer(SqlCommand.decode(query), state);
@@ -244,7 +244,7 @@ public final class OrderedCommands {
     state = loaded;
     state.lineage = ~state.commands;
     try (ScriptJournal journal = new ScriptJournal(storage, state.commands)) {
-      new ScriptRows(database, storage, journal).onDefined(List.of());
+      new ScriptRows(database, storage, journal).onDefined(List.of(), false);
       journal.finish(new byte[0]);
     }
     ScriptJournal.apply(storage, state.commands, state.rows);

@@ -124,7 +124,7 @@ public final class Publication {
     }
     return !usedTables.isEmpty() && !written.isEmpty() && history.isOutdated(usedTables, since)
         ? NOT_SERIALIZABLE
-        : storage.refusalOf(Storage.growthOf(changes));
+        : storage.refusalOf(database.state().rows, Storage.growthOf(changes));
   }
 
   /**

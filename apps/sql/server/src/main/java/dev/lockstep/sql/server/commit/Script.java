@@ -19,6 +19,7 @@ import dev.lockstep.sql.server.state.Database;
 import dev.lockstep.sql.server.state.DatabaseBroken;
 import dev.lockstep.sql.server.state.Failures;
 import dev.lockstep.sql.server.state.ReplicatedState;
+import dev.lockstep.sql.server.state.SchemaChanges;
 import dev.lockstep.sql.server.state.Sequences;
 import dev.lockstep.sql.server.statement.LoggedStatement;
 import dev.lockstep.sql.server.statement.StatementEffect;
@@ -92,7 +93,9 @@ record Script(
     try (ScriptJournal journal = new ScriptJournal(storage, mark.position())) {
       ScriptRows stored = new ScriptRows(database, storage, journal);
       SqlReply failure =
-          executeAll(stored, lockMillis) ? storage.refusalOf(stored.growth()) : Publication.PASSED;
+          executeAll(stored, lockMillis)
+              ? storage.refusalOf(state.rows, stored.growth())
+              : Publication.PASSED;
       if (failure != null) {
         return failure;
       }
@@ -137,9 +140,10 @@ record Script(
         if (!write(rows, stored)) {
           return false;
         } else if (statement.kind() == LoggedStatement.Kind.DEFINITION) {
-          statement.prepare(database).make();
+          SchemaChanges.Prepared definition = statement.prepare(database);
+          definition.make();
           database.onDefined();
-          shapes = stored.onDefined(shapes);
+          shapes = stored.onDefined(shapes, definition.empties());
         } else if (!stored.addAll(sink -> execute(statement, sink, lockMillis))) {
           return false;
         }

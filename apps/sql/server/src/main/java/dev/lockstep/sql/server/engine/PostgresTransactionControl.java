@@ -132,7 +132,9 @@ public final class PostgresTransactionControl {
       throws SQLException {
     TableInfo table = control.layout().tables().get(name);
     if (table == null || table.stored().isEmpty()) {
-      throw new SQLException("table " + name + " needs a column before it can have rows", "0A000");
+      throw new SQLException(
+          "table " + name + " needs a column that is not generated before it can have rows",
+          "0A000");
     }
     Object[] fields = storedFields(table, text);
     TableInfo whole = control.layout().tables().get(control.placedByOid().getOrDefault(name, ""));

@@ -3,6 +3,7 @@ package dev.lockstep.sql.server.state;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.determinism.DefinitionRules;
 import dev.lockstep.sql.server.determinism.Definitions;
+import dev.lockstep.sql.server.determinism.Lexer;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
@@ -63,6 +64,11 @@ public final class SchemaChanges {
         control().probe(change.apply(probe));
       }
       control().define(change.apply(null));
+    }
+
+    /** No other definition changes how many rows a table has. */
+    public boolean empties() throws RefusedSql {
+      return Lexer.tokens(text).getFirst().is("TRUNCATE");
     }
 
     /** Also remembers it. On the service's thread. */

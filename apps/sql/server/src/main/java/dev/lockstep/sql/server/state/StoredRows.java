@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
@@ -44,17 +45,29 @@ public final class StoredRows {
   private static final class Entry {
     private final TableSums sums;
     private StoredTable table;
+    private long rows;
+
+    /** In the store. */
     private long bytes;
+
+    /** For each column, the bytes of its value in all rows that are older than it. */
+    private long[] implied;
 
     Entry(StoredTable table) {
       this.table = table;
       sums = new TableSums(table);
+      implied = new long[table.columns().size()];
+    }
+
+    long impliedBytes() {
+      return Arrays.stream(implied).sum();
     }
   }
 
   private final SortedMap<Long, Entry> byId = new TreeMap<>();
   private @Nullable Map<String, StoredTable> byName;
   private long lastId;
+  private final AtomicLong impliedBytes = new AtomicLong();
 
   /** By their qualified names. */
   public Map<String, StoredTable> tables() {
@@ -74,7 +87,20 @@ public final class StoredRows {
   /** What a table counts for in the quota; 0 if there is none with this id. */
   public long bytesOf(long id) {
     Entry entry = byId.get(id);
-    return entry == null ? 0 : entry.bytes;
+    return entry == null ? 0 : entry.bytes + entry.impliedBytes();
+  }
+
+  /** The same for the number of its rows. */
+  public long rowsOf(long id) {
+    Entry entry = byId.get(id);
+    return entry == null ? 0 : entry.rows;
+  }
+
+  /**
+   * What all count for. A rebuild writes the default of an added column into each row. Any thread.
+   */
+  public long bytes(SortedStore store) {
+    return StoreQuota.used(store) + impliedBytes.get();
   }
 
   public List<Long> sumsOf(StoredTable table) {
@@ -88,6 +114,16 @@ public final class StoredRows {
   /** Adds a table, or replaces the one with its id and keeps those rows. */
   public void put(StoredTable table) {
     Entry entry = byId.computeIfAbsent(table.id(), _ -> new Entry(table));
+    long before = entry.impliedBytes();
+    long[] known = entry.implied;
+    entry.implied = new long[table.columns().size()];
+    for (int i = 0; i < entry.implied.length; i++) {
+      StoredTable.Column column = table.columns().get(i);
+      if (column.isPresent()) {
+        entry.implied[i] = i < known.length ? known[i] : entry.rows * column.missingBytes();
+      }
+    }
+    impliedBytes.addAndGet(entry.impliedBytes() - before);
     entry.table = table;
     entry.sums.follow(table);
     lastId = Math.max(lastId, table.id());
@@ -96,6 +132,7 @@ public final class StoredRows {
 
   /** Removes a table with its rows. */
   public void drop(SortedStore store, long id) {
+    impliedBytes.addAndGet(-entry(id).impliedBytes());
     byId.remove(id);
     byName = null;
     List<byte[]> keys = new ArrayList<>();
@@ -129,21 +166,35 @@ public final class StoredRows {
       IntStream.range(has, had).forEach(copy -> delete(store, numbered(key, copy), 0));
       IntStream.range(had, has).forEach(copy -> write(store, numbered(key, copy), table, row));
       entry.sums.add(table, key, values, has - had);
+      entry.rows += has - had;
     } else {
       byte[] old = read(store, key);
       if (old != null) {
         entry.sums.add(table, key, decode(table, old), -1);
+        onRemoved(entry, new ByteReader(old).i32());
       }
       int pieces = 0;
       if (copies > 0) {
         pieces = write(store, key, table, row);
         entry.sums.add(table, key, values, 1);
+        entry.rows++;
       }
       if (old != null && old.length / PIECE_BYTES >= pieces) {
         delete(store, key, pieces);
       }
     }
     entry.bytes += StoreQuota.used(store) - before;
+  }
+
+  private void onRemoved(Entry entry, int layout) {
+    entry.rows--;
+    for (int i = entry.implied.length - 1;
+        i >= 0 && entry.table.columns().get(i).since() > layout;
+        i--) {
+      long bytes = entry.table.columns().get(i).missingBytes();
+      entry.implied[i] -= bytes;
+      impliedBytes.addAndGet(-bytes);
+    }
   }
 
   private static byte[] numbered(byte[] key, int copy) {
@@ -272,7 +323,8 @@ public final class StoredRows {
     out.i64(lastId).i32(byId.size());
     for (Entry each : byId.values()) {
       each.table.write(out);
-      each.sums.write(out.i64(each.bytes));
+      each.sums.write(out.i64(each.rows).i64(each.bytes));
+      Arrays.stream(each.implied).forEach(out::i64);
     }
   }
 
@@ -280,8 +332,13 @@ public final class StoredRows {
     lastId = in.i64();
     for (int i = in.count(2 * Long.BYTES); i > 0; i--) {
       Entry entry = new Entry(StoredTable.read(in));
+      entry.rows = in.i64();
       entry.bytes = in.i64();
       entry.sums.read(in);
+      for (int column = 0; column < entry.implied.length; column++) {
+        entry.implied[column] = in.i64();
+      }
+      impliedBytes.addAndGet(entry.impliedBytes());
       byId.put(entry.table.id(), entry);
     }
   }

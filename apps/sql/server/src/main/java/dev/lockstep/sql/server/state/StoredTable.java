@@ -6,6 +6,7 @@ import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.Rows;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -40,6 +41,11 @@ public record StoredTable(
   public record Column(int since, int until, @Nullable String missing) {
     public boolean isPresent() {
       return until == PRESENT;
+    }
+
+    /** What its value counts for in an older row. */
+    public long missingBytes() {
+      return missing == null ? 0 : missing.getBytes(StandardCharsets.UTF_8).length;
     }
 
     boolean isIn(int layout) {

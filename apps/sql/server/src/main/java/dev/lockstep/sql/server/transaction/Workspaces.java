@@ -523,8 +523,7 @@ public final class Workspaces implements AutoCloseable {
    */
   public synchronized void resume(@Nullable Standing now) {
     standing = now;
-
-    isHeld = false;
+    isHeld = isClosed;
     host.settle(now == null ? 0 : now.version());
 
     notifyAll();
