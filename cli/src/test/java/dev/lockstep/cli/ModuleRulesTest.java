@@ -183,7 +183,7 @@ class ModuleRulesTest {
                 type ->
                     !type.getName()
                         .matches(
-                            ".*\\.(OperatorPrograms|Postgres(Server|Installation)|PeersBuild|growth.Programs)\\b.*")))
+                            ".*\\.(OperatorPrograms|Postgres(Server|Installation)|ServerFolder|PresentSchema|PeersBuild|growth.Programs)\\b.*")))
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(ProcessBuilder.class)

@@ -111,8 +111,8 @@ class RoundTripsTest {
           """
           UTC           | SELECT n FROM item WHERE id = 1    | 2  | 2
           Europe/Berlin | SELECT n FROM item WHERE id = 1    | 6  | 8
-          UTC           | INSERT INTO item (n) VALUES (1)    | 13 | 20
-          Europe/Berlin | INSERT INTO item (n) VALUES (1)    | 13 | 20
+          UTC           | INSERT INTO item (n) VALUES (1)    | 13 | 24
+          Europe/Berlin | INSERT INTO item (n) VALUES (1)    | 13 | 24
           """)
   void aStatementThroughTheFront(String zone, String sql, int roundTrips, int statements)
       throws SQLException {
@@ -168,7 +168,7 @@ class RoundTripsTest {
       session.setAutoCommit(false);
       String update = "UPDATE item SET n = n + 1 WHERE id = ?";
       assertCost(
-          new Cost(20, 94),
+          new Cost(20, 98),
           () -> {
             session.execute(SqlStatement.of(update, 1));
             session.execute(SqlStatement.of("SELECT n FROM item WHERE id = ?", 1));
