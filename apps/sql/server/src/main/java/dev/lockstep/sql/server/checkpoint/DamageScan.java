@@ -72,7 +72,8 @@ public final class DamageScan {
     for (TableInfo table : database.tables()) {
       try {
         // An operator's VACUUM FULL can move the rows between two steps.
-        if (differs(table) && differs(table)) {
+        boolean isSuspect = differs(table);
+        if (isSuspect && differs(table)) {
           throw new SQLException("it has other rows than were committed", Engine.DAMAGED);
         }
       } catch (SQLException e) {

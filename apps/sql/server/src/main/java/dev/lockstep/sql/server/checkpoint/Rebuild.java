@@ -54,7 +54,7 @@ final class Rebuild {
     EngineTransaction transaction = database.begin("", Engine.Patience.LONG);
     try {
       for (TableShape each : shapes) {
-        if (each.isUnlogged() && transaction.control().reader(each.table()).first() == null) {
+        if (each.isUnlogged() && transaction.control().reader(each.table()).first().isEmpty()) {
           emptied.add(each);
         }
       }

@@ -161,7 +161,8 @@ public final class ScriptRows {
       throws SQLException {
     Set<Integer> numbers = Set.copyOf(shape.numbers());
     int kept = (int) old.numbers().stream().filter(numbers::contains).count();
-    Object[] any = kept == numbers.size() ? null : read(shape.table(), TableReader::first);
+    Object[] any =
+        kept == numbers.size() ? null : read(shape.table(), TableReader::first).orElse(null);
     List<@Nullable String> added = new ArrayList<>();
     for (int i = kept; i < numbers.size(); i++) {
       added.add(any == null ? null : (String) any[i]);
@@ -179,12 +180,11 @@ public final class ScriptRows {
     return table;
   }
 
-  private interface Reading<T extends @Nullable Object> {
+  private interface Reading<T> {
     T from(TableReader reader) throws SQLException;
   }
 
-  private <T extends @Nullable Object> T read(TableInfo table, Reading<T> reading)
-      throws SQLException {
+  private <T> T read(TableInfo table, Reading<T> reading) throws SQLException {
     EngineTransaction transaction = database.begin("", Engine.Patience.LONG);
     try {
       return reading.from(transaction.control().reader(table));

@@ -8,9 +8,9 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the stored columns of a table as texts, about a megabyte at a time and in no order. It
@@ -91,12 +91,12 @@ public final class TableReader {
     }
   }
 
-  /** Any one row; null if there is none. */
-  public Object @Nullable [] first() throws SQLException {
+  /** Any one row. */
+  public Optional<Object[]> first() throws SQLException {
     List<Object[]> found = new ArrayList<>();
     for (boolean hasMore = true; hasMore && found.isEmpty(); ) {
       hasMore = step(found::add);
     }
-    return found.isEmpty() ? null : found.getFirst();
+    return found.stream().findFirst();
   }
 }
