@@ -8,11 +8,14 @@ import dev.lockstep.api.Snapshot;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.server.engine.PostgresServer;
+import java.io.ByteArrayOutputStream;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -145,6 +148,24 @@ class KeptDatabaseTest {
     byte[] forged = replica.checkpoint();
     forged[forged.length - 7] = '2';
     assertThatThrownBy(() -> replica.install(forged)).hasMessageContaining("has another key");
+  }
+
+  @Test
+  void aRowCannotPassTheNextOneOffAsItsPiece() throws Exception {
+    replica.run("update t set v = repeat('x', 1100000)", "insert into t (v) values ('b')");
+    List<byte[]> keys = new ArrayList<>();
+    ByteArrayOutputStream whole = new ByteArrayOutputStream();
+    replica.store.scan(
+        null,
+        null,
+        (key, value) -> {
+          whole.writeBytes(value);
+          return keys.add(key) && keys.size() < 2;
+        });
+    replica.store.put(keys.getFirst(), whole.toByteArray());
+    replica.store.delete(keys.getLast());
+    byte[] forged = replica.checkpoint();
+    assertThatThrownBy(() -> replica.install(forged)).hasMessageContaining("lacks a piece");
   }
 
   @Test

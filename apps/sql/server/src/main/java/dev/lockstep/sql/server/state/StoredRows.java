@@ -10,8 +10,10 @@ import dev.lockstep.sql.server.engine.EngineTransaction.RowConsumer;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -281,7 +283,7 @@ public final class StoredRows {
     private final RowConsumer consumer;
     private byte[] lastKey = {};
     private int copy;
-    private int laterPieces;
+    private final Deque<byte[]> laterPieces = new ArrayDeque<>();
     private @Nullable SQLException failure;
 
     TableScan(SortedStore store, StoredTable table, RowConsumer consumer) {
@@ -292,14 +294,18 @@ public final class StoredRows {
 
     @Override
     public boolean visit(byte[] key, byte[] first) {
-      if (laterPieces > 0) {
-        laterPieces--;
-        return true;
-      }
       try {
+        if (!laterPieces.isEmpty()) {
+          if (!Arrays.equals(key, laterPieces.remove())) {
+            throw new RefusedException(Status.MALFORMED, "It lacks a piece.");
+          }
+          return true;
+        }
         byte[] value =
             first.length < PIECE_BYTES ? first : Objects.requireNonNull(read(store, key));
-        laterPieces = value.length / PIECE_BYTES;
+        for (int i = 1; i <= value.length / PIECE_BYTES; i++) {
+          laterPieces.add(piece(key, i));
+        }
         @Nullable Object[] row = decode(table, value);
         byte[] due = table.keyOf(row);
         copy = Arrays.equals(due, lastKey) ? copy + 1 : 0;
