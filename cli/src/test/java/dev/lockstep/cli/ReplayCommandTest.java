@@ -10,6 +10,7 @@ import dev.lockstep.services.kv.KeyValueService;
 import dev.lockstep.testkit.RecordedHistory;
 import dev.lockstep.testsupport.Await;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -128,21 +129,25 @@ class ReplayCommandTest extends GroupTest {
   void theEarlierCodeIsNotGivenTheCommandThatEndedIt() throws Exception {
     group.init("--replicas 1");
     group.edit("g/cluster.yaml", text -> text.replace("period: 10000", "period: 16"));
+    String tellsInstance = "reply = Long.toString(context.instance());";
     Shop.build(
         group,
         "v1",
-        "if (context.instance() == 17) { new java.io.File(\""
+        tellsInstance
+            + "if (x == 2) { new java.io.File(\""
             + group.path("ran")
             + "\").mkdir(); throw new InternalError(); }");
-    Shop.build(group, "v2", "");
+    Shop.build(group, "v2", tellsInstance);
     group.ok("up @g --service shop.Shop --classpath @v1");
     LocalReplica replica = LocalReplica.in(group.path("g/replica-0"));
     try (ServiceProxy proxy = Shop.connect(group)) {
-      while (replica.ask().statusOrNull().path("lastDelivered").asLong() < 16) {
-        proxy.invokeOrdered(new byte[] {'1'});
+      for (long instance = 0; instance < 16; ) {
+        instance =
+            Long.parseLong(
+                new String(proxy.invokeOrdered(new byte[] {'1'}), StandardCharsets.UTF_8));
       }
       Await.until("a checkpoint", () -> replica.checkpoint() == 16);
-      proxy.invokeOrderedAsync(new byte[] {'1'});
+      proxy.invokeOrderedAsync(new byte[] {'2'});
       Await.until("it ends", () -> replica.process().isEmpty());
     }
     group.delete("ran");

@@ -95,8 +95,11 @@ public final class InitOptions extends PlacementOptions {
     allowsDisk = true;
   }
 
-  /** Says that it always does. */
+  /** Says that it always does, so that there is no choice. */
   public void requireStoreOnDisk() {
+    if (spec.commandLine().getParseResult().hasMatchedOption("--store")) {
+      throw bad("'" + spec.qualifiedName() + "' always stores on disk; leave out --store");
+    }
     allowsDisk = true;
     store = StoreKind.DISK;
   }
