@@ -1,20 +1,16 @@
 package dev.lockstep.cli.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.testsupport.Await;
 import dev.lockstep.testsupport.Sizes;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,76 +48,24 @@ class PowerLossTest {
   private Path folder;
 
   private SqlProcesses shop;
-  private final List<Path> mounted = new ArrayList<>();
+  private ReplicaDisks disks;
   private final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
   private final AtomicLong next = new AtomicLong();
 
-  private void run(String... command) throws Exception {
-    Programs.run(folder, command);
-  }
-
-  private void mount() throws Exception {
-    for (int id = 0; id < SqlProcesses.REPLICAS; id++) {
-      run(
-          "mount",
-          "-o",
-          "loop",
-          folder.resolve("disk-" + id).toString(),
-          shop.replica(id).toString());
-      mounted.add(shop.replica(id));
-    }
-  }
-
-  private void killAndUnmount() throws Exception {
-    for (int id = 0; id < SqlProcesses.REPLICAS; id++) {
-      shop.kill(id);
-    }
-    for (Path each : mounted) {
-      ProcessHandle.allProcesses()
-          .filter(process -> worksIn(process, each))
-          .forEach(ProcessHandle::destroyForcibly);
-      Await.until(
-          each + " is unmounted",
-          () ->
-              new ProcessBuilder("umount", each.toString()).start().onExit().join().exitValue()
-                  == 0);
-    }
-    mounted.clear();
-  }
-
-  private static boolean worksIn(ProcessHandle process, Path replica) {
-    try {
-      return Files.readSymbolicLink(Path.of("/proc/" + process.pid() + "/cwd")).startsWith(replica);
-    } catch (IOException ended) {
-      return false;
-    }
-  }
-
   @AfterEach
-  void end() throws Exception {
-    if (shop != null) {
-      killAndUnmount();
+  void end() {
+    if (disks != null) {
+      disks.killAndUnmount();
     }
   }
 
   @Test
   void nothingAcknowledgedIsLostAndNoDatabaseIsRebuilt() throws Exception {
-    assumeTrue(Files.isWritable(Path.of("/dev/loop-control")), "this needs root and loop devices");
     // With this option each start counts as one after a crash of the machine.
     shop = new SqlProcesses(folder, "-Dlockstep.lose-unsynced=true");
-    for (int id = 0; id < SqlProcesses.REPLICAS; id++) {
-      run(
-          "mkfs.ext4",
-          "-q",
-          "-d",
-          shop.replica(id).toString(),
-          folder.resolve("disk-" + id).toString(),
-          "8G");
-    }
-    mount();
-    shop.startAll();
-    shop.awaitHealth(() -> false);
-    execute(
+    disks = new ReplicaDisks(folder, shop, "8G");
+    disks.mountAndStart();
+    shop.commit(
         "CREATE TABLE t (id bigint PRIMARY KEY); CREATE UNLOGGED TABLE twin (id bigint PRIMARY KEY);"
             + " CREATE TABLE other AS SELECT 1 AS n");
     Random random = new Random();
@@ -134,17 +78,17 @@ class PowerLossTest {
           }
           int wanted = acknowledged.size() + 50 + random.nextInt(250);
           Await.until("commits", () -> acknowledged.size() >= wanted, acknowledged::size);
-          run(
+          Programs.run(
+              folder,
               Stream.concat(
-                      Stream.of("python3", "-c", CUT_POWER), mounted.stream().map(Path::toString))
+                      Stream.of("python3", "-c", CUT_POWER),
+                      disks.mounted().stream().map(Path::toString))
                   .toArray(String[]::new));
         } finally {
           isOver.set(true);
         }
-        killAndUnmount();
-        mount();
-        shop.startAll();
-        shop.awaitHealth(() -> false);
+        disks.killAndUnmount();
+        disks.mountAndStart();
       }
       assertThat(ids("SELECT id FROM t NATURAL JOIN twin"))
           .as("after loss %d", round + 1)
@@ -177,14 +121,6 @@ class PowerLossTest {
       } catch (SQLException unknown) {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
       }
-    }
-  }
-
-  private void execute(String sql) throws SQLException {
-    try (Connection connection = shop.database().connect();
-        Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-      connection.commit();
     }
   }
 

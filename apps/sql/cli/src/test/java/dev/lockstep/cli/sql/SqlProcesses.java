@@ -127,11 +127,18 @@ final class SqlProcesses implements AutoCloseable {
     Await.until("a transaction", () -> noMatter.getAsBoolean() || commits(), this::logBytes);
   }
 
-  private boolean commits() {
+  /** Runs statements as one transaction. */
+  void commit(String sql) throws SQLException {
     try (Connection connection = database().connect();
         Statement statement = connection.createStatement()) {
-      statement.execute("SELECT 1");
+      statement.execute(sql);
       connection.commit();
+    }
+  }
+
+  private boolean commits() {
+    try {
+      commit("SELECT 1");
       return true;
     } catch (SQLException e) {
       return false;

@@ -184,7 +184,7 @@ class TenureTest {
   @Test
   void nobodyPreparesInTheTenureOfAPreparedTransactionThatHasLostItsSession() throws Exception {
     for (boolean isEndedByTheOrder : List.of(false, true)) {
-      WorkspaceHost host = new WorkspaceHost();
+      WorkspaceHost host = new WorkspaceHost(replica.engine);
       Workspace first = withEffect(host);
       assertThat(first.prepare()).isTrue();
       endSessions("pid = " + Objects.requireNonNull(first.engineOrNull()).process());

@@ -44,6 +44,9 @@ public interface Engine extends AutoCloseable {
   /** Its files are damaged. Closing removes them, if the server is the replica's own. */
   void discard();
 
+  /** The free space on its disk; {@link Long#MAX_VALUE} if the server is not the replica's own. */
+  long freeBytes();
+
   /** Whether a statement needs more locks than the engine's settings allow. */
   boolean isLockTableFull(SQLException failure);
 

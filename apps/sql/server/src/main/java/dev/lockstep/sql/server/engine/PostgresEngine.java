@@ -253,6 +253,11 @@ public final class PostgresEngine extends JdbcEngine {
   }
 
   @Override
+  public long freeBytes() {
+    return serverOrNull == null ? Long.MAX_VALUE : serverOrNull.freeBytes();
+  }
+
+  @Override
   public void discard() {
     if (serverOrNull != null) {
       serverOrNull.discard();

@@ -351,6 +351,10 @@ public final class PostgresServer implements AutoCloseable {
     launch(port);
   }
 
+  long freeBytes() {
+    return folder.path().toFile().getUsableSpace();
+  }
+
   /** Its files are damaged, so closing removes them. */
   void discard() {
     keepsFiles = false;

@@ -171,7 +171,10 @@ final class StatementRun {
   @Nullable Reply failed(SQLException e) {
     Engine.FailureKind kind = kindOf(e);
     String question = PostgresWorkspace.question(e);
-    if (kind == Engine.FailureKind.CANCELLED && task.stop() != WorkspaceTask.Stop.TOO_LARGE) {
+    if (kind == Engine.FailureKind.CANCELLED && task.stop() == WorkspaceTask.Stop.TOO_MUCH_DISK) {
+      return failed(DiskGuard.TOO_LARGE);
+    } else if (kind == Engine.FailureKind.CANCELLED
+        && task.stop() != WorkspaceTask.Stop.TOO_LARGE) {
       return task.stop() == WorkspaceTask.Stop.BLOCKED
           ? Reply.of(task.request, State.BLOCKED)
           : null;

@@ -1,6 +1,7 @@
 package dev.lockstep.sql.server.transaction;
 
 import dev.lockstep.sql.message.Endorsement;
+import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.state.CommitHistory;
 import java.security.SecureRandom;
 import java.util.Collection;
@@ -20,11 +21,21 @@ public final class WorkspaceHost {
   private final Overlaps overlaps = new Overlaps();
   private final Set<Workspace> prepared = ConcurrentHashMap.newKeySet();
 
+  private final DiskGuard disk;
+
   private volatile @Nullable Workspace definer;
   private volatile long settled;
   private volatile long announced;
   private volatile long expected;
   private volatile long tenure = newTenure();
+
+  public WorkspaceHost(Engine engine) {
+    disk = new DiskGuard(engine::freeBytes);
+  }
+
+  DiskGuard disk() {
+    return disk;
+  }
 
   private static long newTenure() {
     return TENURES.nextLong() | 1;

@@ -47,7 +47,9 @@ record WorkspaceStatement(StatementRun run) {
   private @Nullable Reply execute(AnalyzedStep step, SqlStep.Checked checked)
       throws SQLException, RefusedSql {
     StepChecks.check(step, run.header.isReadOnly());
-    if (step.defines()) {
+    if (run.host.disk().isFull() && (!step.onlyReads() || step.has(Trait.WRITES))) {
+      return run.failed(DiskGuard.FULL);
+    } else if (step.defines()) {
       return new DefinitionStatement(run).run(step);
     } else if (step.has(Trait.LOCKS_TABLE) && step.batch()) {
       throw Refusals.of("0A000", "LOCK TABLE needs a statement of its own");

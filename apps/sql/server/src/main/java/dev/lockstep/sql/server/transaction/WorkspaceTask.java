@@ -58,7 +58,8 @@ public final class WorkspaceTask {
     /** A later request or the order wants the workspace. */
     INTERRUPTED,
     BLOCKED,
-    TOO_LARGE
+    TOO_LARGE,
+    TOO_MUCH_DISK
   }
 
   final Request request;

@@ -72,6 +72,7 @@ public final class Workspaces implements AutoCloseable {
     private final TransactionKey key;
     private final Workspace workspace = new Workspace(database, host);
     private final long madeNanos = System.nanoTime();
+    private final DiskGuard.Account disk = host.disk().new Account();
     private @Nullable WorkspaceOwner owner;
     private @Nullable WorkspaceTask task;
     private @Nullable WorkspaceTask running;
@@ -101,7 +102,7 @@ public final class Workspaces implements AutoCloseable {
   private final Consumer<DatabaseBroken> onBroken;
   private final ExecutorService threads;
   private final ScheduledExecutorService timer;
-  private final WorkspaceHost host = new WorkspaceHost();
+  private final WorkspaceHost host;
   private final Map<TransactionKey, Slot> slots = new LinkedHashMap<>();
   private final Set<TransactionKey> over = new LinkedHashSet<>();
 
@@ -125,7 +126,7 @@ public final class Workspaces implements AutoCloseable {
     this.verification = verification;
     this.settings = settings;
     this.budget = budget;
-
+    host = new WorkspaceHost(database.engine());
     this.onBroken = onBroken;
     AtomicInteger number = new AtomicInteger();
     threads =
@@ -295,6 +296,7 @@ public final class Workspaces implements AutoCloseable {
         }
         task.reset(WorkspaceTask.Stop.INTERRUPTED);
         task.reset(WorkspaceTask.Stop.TOO_LARGE);
+        task.reset(WorkspaceTask.Stop.TOO_MUCH_DISK);
         slot.running = refusal == null ? task : null;
         version = versionFor(slot, task);
       }
@@ -450,7 +452,7 @@ public final class Workspaces implements AutoCloseable {
   /** Ends statements that are to stop or must not wait, and transactions whose clients are gone. */
   private void tick() {
     long now = System.nanoTime();
-
+    host.disk().look();
     List<WorkspaceTask> running = new ArrayList<>();
     synchronized (this) {
       for (Slot slot : List.copyOf(slots.values())) {
@@ -458,8 +460,12 @@ public final class Workspaces implements AutoCloseable {
             > 0) {
           expire(slot);
         }
+        boolean takesTooMuch = slot.disk.charge(slot.running != null);
         if (slot.running != null) {
           running.add(slot.running);
+          if (takesTooMuch) {
+            slot.running.stop(WorkspaceTask.Stop.TOO_MUCH_DISK);
+          }
         }
       }
     }
