@@ -198,6 +198,15 @@ class SqlImportTest {
     assertThat(rows("select * from pair")).isEqualTo("[[1,2]]");
   }
 
+  /** Returns the address of a new plain database. */
+  private String loadIntoPostgres(String file) throws Exception {
+    String plain = PostgresServer.scratch().address();
+    String psql = PostgresInstallation.require(null).bin().resolve("psql").toString();
+    Programs.run(
+        directory, psql, plain.substring("jdbc:".length()), "-v", "ON_ERROR_STOP=1", "-f", file);
+    return plain;
+  }
+
   @Test
   void anExportHasRowsKeysAndSequencePositions() throws Exception {
     load(
@@ -209,10 +218,7 @@ class SqlImportTest {
     String file = directory.resolve("export.sql").toString();
     assertThat(Commands.run("sql", "export", URL, file).out()).startsWith("Exported ");
     assertThat(Commands.run("sql", "export", URL, file).err()).contains("--force");
-    String plain = PostgresServer.scratch().address();
-    String psql = PostgresInstallation.require(null).bin().resolve("psql").toString();
-    Programs.run(
-        directory, psql, plain.substring("jdbc:".length()), "-v", "ON_ERROR_STOP=1", "-f", file);
+    String plain = loadIntoPostgres(file);
     String script =
         "insert into part (whole) values (1); table part order by id; delete from part where id = 2";
     Commands.Output output = Commands.run("sql", "shell", plain, "--json", "-e", script);
@@ -221,14 +227,14 @@ class SqlImportTest {
   }
 
   @Test
-  void anHeirKeepsItsNulls() throws IOException {
+  void anHeirKeepsItsNulls() throws Exception {
     boolean allowsIt = PostgresInstallation.newest().orElseThrow().major() < 18;
     load(
-        "create table elder (n int not null); create table heir () inherits (elder); alter table heir alter n drop not null;");
-    Path file = directory.resolve("heir.sql");
+        "create table elder (n int not null); create table heir () inherits (elder); alter table heir alter n drop not null; insert into heir values (null);");
+ Path file = directory.resolve("heir.sql");
     Commands.run("sql", "export", URL, file.toString());
-    assertThat(Files.readString(file).contains("\"heir\" ALTER \"n\" DROP NOT NULL;"))
-        .isEqualTo(allowsIt);
+    String plain = loadIntoPostgres(file.toString());
+    assertThat(Commands.run("sql", "shell", plain, "--json", "-e", "table heir").out()).contains(allowsIt ? "[[null]]" : "\"rows\":[]");
   }
 
   @Test
