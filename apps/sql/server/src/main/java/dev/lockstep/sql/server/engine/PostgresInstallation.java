@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -51,10 +52,21 @@ public record PostgresInstallation(int major, Path bin) {
   static List<PostgresInstallation> in(Stream<Path> folders) {
     return folders
         .filter(bin -> Files.isExecutable(bin.resolve("initdb")))
+        .map(PostgresInstallation::behindLinks)
         .map(bin -> new PostgresInstallation(majorIn(bin), bin))
         .filter(each -> isSupported(each.major))
         .sorted(Comparator.comparingInt(PostgresInstallation::major))
         .toList();
+  }
+
+  /** A folder on the PATH may have links to only some of the programs. */
+  private static Path behindLinks(Path bin) {
+    try {
+      Path initdb = bin.resolve("initdb").toRealPath();
+      return initdb.endsWith("initdb") ? Objects.requireNonNull(initdb.getParent()) : bin;
+    } catch (IOException e) {
+      return bin;
+    }
   }
 
   /** 0 if its {@code pg_ctl} does not say. */

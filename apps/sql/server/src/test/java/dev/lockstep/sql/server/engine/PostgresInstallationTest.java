@@ -30,8 +30,20 @@ class PostgresInstallationTest {
 
     assertThat(PostgresInstallation.in(folders))
         .containsExactly(
-            new PostgresInstallation(15, folder.resolve("15.18")),
-            new PostgresInstallation(18, folder.resolve("18.1")));
+            new PostgresInstallation(15, folder.toRealPath().resolve("15.18")),
+            new PostgresInstallation(18, folder.toRealPath().resolve("18.1")));
+  }
+
+  @Test
+  void linksLeadToTheFolderWithAllPrograms() throws IOException {
+    Path whole = install("16.2");
+    Path links = Files.createDirectory(folder.resolve("links"));
+    for (String program : new String[] {"initdb", "pg_ctl"}) {
+      Files.createSymbolicLink(links.resolve(program), whole.resolve(program));
+    }
+
+    assertThat(PostgresInstallation.in(Stream.of(links)))
+        .containsExactly(new PostgresInstallation(16, whole.toRealPath()));
   }
 
   @Test
