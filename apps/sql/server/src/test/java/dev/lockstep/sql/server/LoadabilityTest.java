@@ -273,4 +273,19 @@ class LoadabilityTest {
             .boxed()
             .collect(Collectors.toMap(id -> id, id -> new byte[1])));
   }
+
+  @Test
+  void aRowThatACommitCouldNotHoldIsRefused() throws Exception {
+    long bytes = Runtime.getRuntime().maxMemory() / 16 + 1;
+    String sqlState = bytes < 67_000_000 ? "53200" : "54000";
+    define("create table t (v text)");
+
+    for (String form : List.of("insert into t select %s", "create table u as select %s as v")) {
+      assertThat(failureOf(form.formatted("repeat('x', " + bytes + ")")).sqlState())
+          .as(form)
+          .isEqualTo(sqlState);
+    }
+    assertThat(failureOf("insert into t select repeat('x', 68000000)").sqlState())
+        .isEqualTo("54000");
+  }
 }

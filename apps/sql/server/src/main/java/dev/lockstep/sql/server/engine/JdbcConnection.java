@@ -259,32 +259,9 @@ final class JdbcConnection {
         results, engine.withCurrentTypes(results, columns, asText ? "" : schema), asText);
   }
 
-  /** Takes a column of the current row. */
-  interface Reader {
-    Object read(ResultSet row, int column) throws SQLException;
-  }
-
-  void forEachRow(String sql, Reader reader, EngineTransaction.RowConsumer consumer)
-      throws SQLException {
-    try (PreparedStatement statement = jdbc.prepareStatement(current(sql))) {
-      statement.setFetchSize(RowBatches.FETCH_ROWS_MIN);
-      long longestRow = 0;
-      try (ResultSet results = statement.executeQuery()) {
-        int columns = results.getMetaData().getColumnCount();
-        while (results.next()) {
-          Object[] row = new Object[columns];
-          for (int i = 0; i < columns; i++) {
-            row[i] = reader.read(results, i + 1);
-          }
-          long bytes = RowBatches.bytesOf(row);
-          if (bytes > longestRow) {
-            longestRow = bytes;
-            results.setFetchSize(RowBatches.fetchSize(longestRow));
-          }
-          consumer.accept(row);
-        }
-      }
-    }
+  /** See {@link CopiedRows#forEach}. */
+  void forEachRow(String query, EngineTransaction.RowConsumer consumer) throws SQLException {
+    CopiedRows.forEach(jdbc.unwrap(PGConnection.class), query, consumer);
   }
 
   /** Starts a query whose rows are read over several steps. Closing them closes the statement. */

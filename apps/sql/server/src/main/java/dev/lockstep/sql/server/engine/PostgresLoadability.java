@@ -20,6 +20,8 @@ final class PostgresLoadability {
       BEGIN
         IF octet_length($1) > 67200000 THEN
           RAISE program_limit_exceeded USING MESSAGE = 'a row may have 64 MiB as text, so that checkpoints can hold it; store the value in parts';
+        ELSIF octet_length($1) > nullif(current_setting('lockstep.row_max', true), '')::bigint THEN
+          RAISE out_of_memory;
         END IF;
         RETURN $1;
       END $$;

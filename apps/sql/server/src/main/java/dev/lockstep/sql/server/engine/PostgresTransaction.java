@@ -7,6 +7,7 @@ import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.engine.Engine.Patience;
 import java.sql.SQLException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.postgresql.core.BaseConnection;
@@ -67,9 +68,14 @@ final class PostgresTransaction implements EngineTransaction {
     List<TableInfo.Column> columns = table.stored();
     connection.forEachRow(
         engine.select(table),
-        (row, i) ->
-            columns.get(i - 1).typeName().equals("bytea") ? row.getBytes(i) : row.getString(i),
-        consumer);
+        row -> {
+          for (int i = 0; i < row.length; i++) {
+            if (columns.get(i).typeName().equals("bytea") && row[i] instanceof String hex) {
+              row[i] = HexFormat.of().parseHex(hex, "\\x".length(), hex.length());
+            }
+          }
+          consumer.accept(row);
+        });
   }
 
   @Override

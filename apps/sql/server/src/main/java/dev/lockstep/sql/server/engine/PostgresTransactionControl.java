@@ -3,7 +3,6 @@ package dev.lockstep.sql.server.engine;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlParameter;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.time.Instant;
@@ -117,7 +116,6 @@ public final class PostgresTransactionControl {
   void readWritten(RowSink sink) throws SQLException {
     connection.forEachRow(
         "SELECT n.nspname, c.relname, sign, content" + NAMED,
-        ResultSet::getString,
         row ->
             count(
                 control,

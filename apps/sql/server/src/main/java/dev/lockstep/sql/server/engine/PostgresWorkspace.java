@@ -92,7 +92,7 @@ public final class PostgresWorkspace {
       """
       SELECT pg_catalog.set_config('lockstep.recording', 'on', true), pg_catalog.set_config('lockstep.tag', ?, true),
         pg_catalog.set_config('lockstep.used', '0', true), pg_catalog.set_config('lockstep.ticks', '0', true), pg_catalog.set_config('lockstep.room', ?, true),
-        pg_catalog.set_config('lock_timeout', ?, true), pg_catalog.set_config('plan_cache_mode', ?, true),
+        pg_catalog.set_config('lockstep.row_max', ?, true), pg_catalog.set_config('lock_timeout', ?, true), pg_catalog.set_config('plan_cache_mode', ?, true),
         pg_catalog.set_config('lockstep.time', ?, true), pg_catalog.set_config('lockstep.statement_seed', pg_catalog.set_config('lockstep.seed', ?, true), true),
         pg_catalog.set_config('lockstep.calls', '', true), pg_catalog.set_config('lockstep.answers', pg_catalog.jsonb_object(?::text[], ?::text[])::text, true),
       """
@@ -156,6 +156,7 @@ public final class PostgresWorkspace {
 
   private boolean mayHaveSnapshot;
   private @Nullable RowSink sink;
+  private long rowBytesMax = Long.MAX_VALUE;
 
   PostgresWorkspace(
       PostgresWorkspaces view, PostgresTransaction transaction, boolean readsCommitted)
@@ -174,6 +175,11 @@ public final class PostgresWorkspace {
   /** From now on the rows of bulk statements go there, however many they are. */
   public void reportTo(RowSink rows) {
     sink = rows;
+  }
+
+  /** Before the first {@link #enter}: a longer row in a bulk statement fails with 53200. */
+  public void limitRows(long bytes) {
+    rowBytesMax = bytes;
   }
 
   private void report() throws SQLException {
@@ -282,6 +288,7 @@ public final class PostgresWorkspace {
               List.of(
                   context.isBulk ? "" : tag,
                   "" + Certificate.ROW_BYTES_MAX,
+                  "" + rowBytesMax,
                   "" + context.lockMillis,
                   context.plansForValues ? "force_custom_plan" : "force_generic_plan",
                   Instant.EPOCH.plus(context.timeMicros, ChronoUnit.MICROS).toString(),

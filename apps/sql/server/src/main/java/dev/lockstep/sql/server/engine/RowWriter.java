@@ -3,7 +3,6 @@ package dev.lockstep.sql.server.engine;
 import dev.lockstep.sql.message.ResultHash;
 import java.nio.ByteBuffer;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.ArrayList;
@@ -134,7 +133,6 @@ final class RowWriter {
     if (!wanted.isEmpty()) {
       connection.forEachRow(
           scan(table),
-          ResultSet::getString,
           found -> {
             Object[] row = Arrays.copyOf(found, found.length - 1);
             Integer left =

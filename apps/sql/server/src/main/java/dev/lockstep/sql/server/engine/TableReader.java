@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server.engine;
 
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -67,7 +66,6 @@ public final class TableReader {
     connection.forEachRow(
         "SELECT %sctid FROM ONLY %s WHERE ctid > '%s' LIMIT %d"
             .formatted(columns, parts.getFirst(), after, limit),
-        ResultSet::getString,
         row -> {
           rows++;
           bytes += RowBatches.bytesOf(row);

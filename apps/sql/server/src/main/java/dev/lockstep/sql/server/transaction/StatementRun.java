@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 final class StatementRun {
   private static final long SETTLE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+  /** A commit has several copies of one row in the heap, some with two bytes for a character. */
+  private static final long ROW_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+
   /** One try of the step. Its reply is null if it has to be run again. */
   interface Attempt {
     @Nullable Reply run() throws SQLException, RefusedSql;
@@ -88,6 +91,7 @@ final class StatementRun {
   PostgresWorkspace begin(PostgresWorkspace.Context context) throws SQLException {
     PostgresWorkspace engine = open();
     engine.follow(database.workspaces());
+    engine.limitRows(ROW_BYTES_MAX);
     engine.enter(call.schema(), context);
     return engine;
   }
