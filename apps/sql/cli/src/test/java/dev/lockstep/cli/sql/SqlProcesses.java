@@ -34,6 +34,9 @@ final class SqlProcesses implements AutoCloseable {
 
   private static final long HEALTHY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** The tables that the workloads write once their setup is over. */
+  private static final List<String> WORKLOAD_TABLES = List.of("lockstep_ledger", "lockstep_lists");
+
   private final Path folder;
   private final Path directory;
   private final List<String> javaOptions;
@@ -124,7 +127,8 @@ final class SqlProcesses implements AutoCloseable {
    * hold; who kills them then keeps them from ever getting further.
    */
   private void awaitService(BooleanSupplier noMatter) {
-    Await.until("a transaction", () -> noMatter.getAsBoolean() || commits(), this::logBytes);
+    Await.until(
+        "a transaction", () -> noMatter.getAsBoolean() || commits("SELECT 1"), this::logBytes);
   }
 
   /** Runs statements as one transaction. */
@@ -136,9 +140,9 @@ final class SqlProcesses implements AutoCloseable {
     }
   }
 
-  private boolean commits() {
+  private boolean commits(String sql) {
     try {
-      commit("SELECT 1");
+      commit(sql);
       return true;
     } catch (SQLException e) {
       return false;
@@ -165,13 +169,20 @@ final class SqlProcesses implements AutoCloseable {
   }
 
   /**
-   * Does harm again and again while a workload runs, which gets some healthy time in between. That
-   * time grows, because on a slow machine a cold replica does next to nothing in its first second.
+   * Does harm again and again once a workload has been set up. It gets some healthy time in
+   * between. That time grows, because on a slow machine a cold replica does next to nothing in its
+   * first second.
    */
   <T> T during(Callable<T> workload, Harm harm) throws Exception {
     ExecutorService thread = Executors.newSingleThreadExecutor();
     try {
       Future<T> result = thread.submit(workload);
+      Await.until(
+          "the workload has begun",
+          () ->
+              result.isDone()
+                  || WORKLOAD_TABLES.stream()
+                      .anyMatch(table -> commits("SELECT 1 / count(*) FROM " + table)));
       for (int round = 0; !result.isDone(); round++) {
         harm.round(round);
         awaitHealth(result::isDone);
