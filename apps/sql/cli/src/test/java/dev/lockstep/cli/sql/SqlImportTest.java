@@ -231,10 +231,11 @@ class SqlImportTest {
     boolean allowsIt = PostgresInstallation.newest().orElseThrow().major() < 18;
     load(
         "create table elder (n int not null); create table heir () inherits (elder); alter table heir alter n drop not null; insert into heir values (null);");
- Path file = directory.resolve("heir.sql");
+    Path file = directory.resolve("heir.sql");
     Commands.run("sql", "export", URL, file.toString());
     String plain = loadIntoPostgres(file.toString());
-    assertThat(Commands.run("sql", "shell", plain, "--json", "-e", "table heir").out()).contains(allowsIt ? "[[null]]" : "\"rows\":[]");
+    assertThat(Commands.run("sql", "shell", plain, "--json", "-e", "table heir").out())
+        .contains(allowsIt ? "[[null]]" : "\"rows\":[]");
   }
 
   @Test
