@@ -264,12 +264,9 @@ final class JdbcConnection {
     CopiedRows.forEach(jdbc.unwrap(PGConnection.class), query, consumer);
   }
 
-  /** Starts a query whose rows are read over several steps. Closing them closes the statement. */
-  ResultSet openCursor(String sql) throws SQLException {
-    Statement statement = jdbc.createStatement();
-    statement.closeOnCompletion();
-    statement.setFetchSize(100);
-    return statement.executeQuery(sql);
+  /** Starts a query whose rows are read over several steps. */
+  SizedCursor openCursor(String sql) throws SQLException {
+    return new SizedCursor(jdbc, sql);
   }
 
   SqlDescription describe(String sql) throws SQLException {

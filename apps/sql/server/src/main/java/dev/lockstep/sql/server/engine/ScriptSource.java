@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class ScriptSource {
 
   private final JdbcConnection connection;
-  private @Nullable ResultSet rows;
+  private @Nullable SizedCursor rows;
   private int columns;
 
   private ScriptSource(JdbcConnection connection) {
@@ -63,12 +63,9 @@ public final class ScriptSource {
 
   /** The next row of the table; null at its end, or if none is open. */
   public @Nullable String nextRow() throws SQLException {
-    ResultSet row = rows;
+    ResultSet row = rows == null ? null : rows.next();
     if (row == null) {
-      return null;
-    } else if (!row.next()) {
       rows = null;
-      row.close();
       return null;
     }
     StringJoiner text = new StringJoiner("\t");
