@@ -24,7 +24,7 @@ TAGS = {
 # Replicas inherit these. Most end before the second compiler has paid.
 # An assertion in the JDK's HTTP client fails on some responses of a real etcd.
 JVM = ["-ea", "-da:jdk...", "-Xmx1g", "-XX:+UseParallelGC", "-XX:TieredStopAtLevel=1"]
-JVM += ["-Dslf4j.internal.verbosity=ERROR"]
+JVM += ["--enable-native-access=ALL-UNNAMED", "-Dslf4j.internal.verbosity=ERROR"]
 
 
 @dataclass

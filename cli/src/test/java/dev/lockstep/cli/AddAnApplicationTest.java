@@ -56,6 +56,7 @@ class AddAnApplicationTest {
             List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
                 "-cp",
                 folder + File.pathSeparator + CLASS_PATH,
                 Main.class.getName()));
