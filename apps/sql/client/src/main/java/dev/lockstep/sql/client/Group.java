@@ -1,5 +1,6 @@
 package dev.lockstep.sql.client;
 
+import dev.lockstep.api.DiskFullException;
 import dev.lockstep.api.ForbiddenException;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.client.Caller;
@@ -151,6 +152,8 @@ final class Group {
   private static SQLException unanswered(Throwable cause) {
     if (cause instanceof ForbiddenException forbidden) {
       return SqlErrors.forbidden(forbidden);
+    } else if (cause instanceof DiskFullException) {
+      return SqlErrors.exception("53100", cause.getMessage());
     } else if (cause instanceof InvocationException call
         && call.outcome() == InvocationException.Outcome.BUSY) {
       return SqlErrors.exception("53000", "the group is overloaded: " + cause.getMessage());

@@ -1,6 +1,7 @@
 package dev.lockstep.cli.sql.script;
 
 import java.io.PrintWriter;
+import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.Set;
@@ -42,7 +43,10 @@ public final class ScriptReport {
 
   /** Reports a failure of the statement, or of the batch, on these lines. */
   public void error(long firstLine, long lastLine, SQLException e) {
-    SQLException cause = e.getNextException() == null ? e : e.getNextException();
+    SQLException cause =
+        e instanceof BatchUpdateException && e.getNextException() != null
+            ? e.getNextException()
+            : e;
     String message = String.valueOf(cause.getMessage()).strip();
     if (message.length() > MESSAGE_CHARACTERS_MAX) {
       message = message.substring(0, MESSAGE_CHARACTERS_MAX) + "...";
