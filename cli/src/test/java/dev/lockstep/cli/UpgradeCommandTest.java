@@ -52,6 +52,7 @@ class UpgradeCommandTest extends GroupTest {
   @AfterEach
   void stopProcesses() {
     group.run("down @g");
+    group.run("down @sql");
   }
 
   @Test
