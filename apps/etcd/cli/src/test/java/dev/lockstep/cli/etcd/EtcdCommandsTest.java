@@ -141,7 +141,8 @@ class EtcdCommandsTest {
     for (int id = 1; id <= 4; id++) {
       Files.move(group.path("g/replica-" + id + "/data"), group.path("old-" + id));
     }
-    assertThat(group.ok("restore @b @g --accept-unvouched --forget-later-decisions"))
+    // The lease ticks, so the replica may have stopped with a vote for an open instance.
+    assertThat(group.ok("restore @b @g --accept-unvouched --trust @b --forget-later-decisions"))
         .contains("revision jumps ahead");
     up();
     assertThat(shell.run("etcdctl get k; etcdctl lease list; ! etcdctl get k --rev 5"))
