@@ -96,6 +96,7 @@ class NotaryRaceTest {
     ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
     try (LocalCluster<Ledger> cluster =
         LocalCluster.<Ledger>hosting(4, 1, host -> Ledger.around(host, new NotaryService(host)))
+            .parameter(NotaryParameters.STATES, "" + STATES)
             .checkpointPeriod(100)
             .onDisk(folder.resolve("data"))
             .managed()
