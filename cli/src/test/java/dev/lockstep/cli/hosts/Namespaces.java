@@ -82,7 +82,11 @@ final class Namespaces {
     command.addAll(user);
     command.addAll(
         JavaCommand.of(
-            List.of("-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", option),
+            List.of(
+                "-XX:TieredStopAtLevel=1",
+                "-XX:-UsePerfData",
+                "--enable-native-access=ALL-UNNAMED",
+                option),
             System.getProperty("java.class.path"),
             main));
     command.add(folder.toString());

@@ -194,7 +194,9 @@ final class SupervisedTrial {
     awaitHealth();
     FutureTask<Void> load = new FutureTask<>(this::deposit);
     new Thread(load).start();
-    assertThat(shell(STATUS)).contains("Lockstep 0.6.0-SNAPSHOT runs on replicas 0, 1, 2, 3");
+    assertThat(shell(STATUS))
+        .containsPattern(
+            "Lockstep 0.6.0-SNAPSHOT( \\(commit \\w+\\))? runs on replicas 0, 1, 2, 3");
     step("status shows release 0.6");
     upgrade();
     deploy();
