@@ -1,7 +1,6 @@
 package dev.lockstep.sql.server.transaction;
 
 import dev.lockstep.sql.message.Call;
-import dev.lockstep.sql.message.ExportRequest;
 import dev.lockstep.sql.message.Notes;
 import dev.lockstep.sql.message.SessionMessage.Reply;
 import dev.lockstep.sql.message.SqlFailure;
@@ -31,7 +30,7 @@ record WorkspaceStatement(StatementRun run) {
     try {
       run.database.checkSchema(schema);
       return switch (run.call.step()) {
-        case SqlStep.Checked checked when pageOf(checked) >= 0 -> exported(pageOf(checked));
+        case SqlStep.Checked _ when run.task.exportPage >= 0 -> exported(run.task.exportPage);
         case SqlStep.Checked checked ->
             execute(AnalyzedStep.byText(run.database, schema, checked), checked);
         case SqlStep.Describe describe -> described(describe.sql());
@@ -60,12 +59,6 @@ record WorkspaceStatement(StatementRun run) {
       return run.reply(StepResult.NOTHING_DONE, Notes.asking(Call.DRAWN));
     }
     return new RowStatement(run).run(step, checked);
-  }
-
-  private static int pageOf(SqlStep.Checked checked) {
-    return checked.step() instanceof SqlStep.Execute execute
-        ? ExportRequest.pageOf(execute.statement().sql())
-        : -1;
   }
 
   private @Nullable Reply exported(int page) throws SQLException, RefusedSql {

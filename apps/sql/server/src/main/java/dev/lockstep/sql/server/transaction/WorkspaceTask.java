@@ -1,9 +1,11 @@
 package dev.lockstep.sql.server.transaction;
 
+import dev.lockstep.sql.message.ExportRequest;
 import dev.lockstep.sql.message.SessionMessage.Reply;
 import dev.lockstep.sql.message.SessionMessage.Request;
 import dev.lockstep.sql.message.SessionMessage.Run;
 import dev.lockstep.sql.message.SessionMessage.Turn;
+import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.PostgresWorkspace;
 import java.sql.SQLException;
@@ -65,6 +67,9 @@ public final class WorkspaceTask {
   final Request request;
   final int bytes;
 
+  /** The page of an export that it asks for, or -1. */
+  final int exportPage;
+
   /** Whether its client has the right to change the schema. */
   final boolean mayDefine;
 
@@ -86,6 +91,12 @@ public final class WorkspaceTask {
     this.mayDefine = mayDefine;
     this.request = request;
     this.bytes = bytes;
+    exportPage =
+        request.work() instanceof Run run
+                && run.call().step() instanceof SqlStep.Checked checked
+                && checked.step() instanceof SqlStep.Execute execute
+            ? ExportRequest.pageOf(execute.statement().sql())
+            : -1;
     this.replies = replies;
   }
 

@@ -56,6 +56,14 @@ public final class Workspaces implements AutoCloseable {
   private static final int OVER_MAX = 4096;
   private static final long TICK_MILLIS = 20;
 
+  /** Each export keeps a page and a batch of rows in the heap until its next request. */
+  private static final int EXPORTS_PER_CLIENT_MAX = 4;
+
+  private static final StepResult TOO_MANY_EXPORTS =
+      new StepResult.Failed(
+          "53300",
+          "too many exports are open: at most " + EXPORTS_PER_CLIENT_MAX + " of one client");
+
   /** How long a request waits for commits that this replica lacks, and for its pin. */
   private static final long BEHIND_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -77,6 +85,7 @@ public final class Workspaces implements AutoCloseable {
     private @Nullable WorkspaceTask task;
     private @Nullable WorkspaceTask running;
     private boolean hasThread;
+    private boolean isExport;
 
     /** Whether the order has passed the pin of its snapshot, which may be gone since. */
     private boolean wasPinned;
@@ -181,11 +190,14 @@ public final class Workspaces implements AutoCloseable {
       return Reply.of(request, State.DONE, 0, tooMany(), Notes.NONE);
     } else if (!ends && !budget.hasRoom(key.client(), task.bytes)) {
       return Reply.of(request, State.DONE, 0, SpeculationBudget.NO_ROOM, Notes.NONE);
+    } else if (task.exportPage >= 0 && !hasRoomForExport(key)) {
+      return Reply.of(request, State.DONE, 0, TOO_MANY_EXPORTS, Notes.NONE);
     }
     Slot taker = slot == null ? add(key) : slot;
     if (request.attempt() > taker.attempt) {
       taker.attempt = request.attempt();
       taker.owner = owner;
+      taker.isExport |= task.exportPage >= 0;
 
       setTask(taker, task);
       if (!taker.hasThread && !isClosed) {
@@ -251,6 +263,15 @@ public final class Workspaces implements AutoCloseable {
     return slots.size() < settings.transactionsMax()
         && slots.keySet().stream().filter(key -> key.client().equals(client)).count()
             < settings.transactionsPerClientMax();
+  }
+
+  private boolean hasRoomForExport(TransactionKey key) {
+    return slots.values().stream()
+            .filter(slot -> slot.isExport && !slot.key.equals(key))
+            .filter(slot -> slot.key.client().equals(key.client()))
+            .filter(slot -> slot.task == null || !(slot.task.request.work() instanceof End))
+            .count()
+        < EXPORTS_PER_CLIENT_MAX;
   }
 
   private void remember(TransactionKey key) {
