@@ -28,14 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
 class EtcdPatroniTest {
   private static final Path POSTGRES = Path.of("/usr/lib/postgresql");
 
-  /** PostgreSQL does not run as root. */
+  /** PostgreSQL does not run as root, and another Unix user needs a login at the gateway. */
   private static final String NODE =
       """
       cat > $name.yml <<END
       scope: demo
       name: $name
       restapi: {listen: "127.0.0.1:$port", connect_address: "127.0.0.1:$port"}
-      etcd3: {host: "$ENDPOINT", username: patroni, password: unused}
+      etcd3: {host: "$ENDPOINT", username: client, password: "$(cat g/client/etcd.password)"}
       bootstrap:
         dcs: {ttl: 20, loop_wait: 2, retry_timeout: 8}
         initdb: [no-sync]
