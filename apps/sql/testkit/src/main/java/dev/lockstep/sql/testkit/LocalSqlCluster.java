@@ -435,20 +435,24 @@ public final class LocalSqlCluster implements AutoCloseable {
    * Orders commands that change no table until every running replica has stored a checkpoint that
    * it began after this call. This takes up to two checkpoint periods.
    *
-   * @throws IllegalStateException if a replica stores none within a minute
+   * @throws IllegalStateException if a replica stores none within a minute after those
    */
   public void checkpoint() throws SQLException {
     long since = System.nanoTime();
+    long commands = 0;
     try (SqlSession session = client().openSession()) {
       for (Map.Entry<SqlReplica, Double> before : checkpointCounts().entrySet()) {
         // The next one to be stored may have begun before this call.
         while (checkpointsOf(before.getKey()) < before.getValue() + 2) {
-          if (System.nanoTime() - since > CATCH_UP_NANOS) {
+          if (commands / 2 <= settings.checkpointPeriod) {
+            since = System.nanoTime();
+          } else if (System.nanoTime() - since > CATCH_UP_NANOS) {
             throw new IllegalStateException(
                 "replica " + before.getKey().replica().id() + " has stored no checkpoint");
           }
           session.execute(SqlStatement.of("SELECT pg_try_advisory_lock(" + FILLER_LOCK + ")"));
           session.execute(SqlStatement.of("SELECT pg_advisory_unlock(" + FILLER_LOCK + ")"));
+          commands += 2;
         }
       }
     }
