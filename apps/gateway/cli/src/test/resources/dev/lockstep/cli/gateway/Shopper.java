@@ -47,7 +47,7 @@ public class Shopper {
         new BigDecimal("1000.0000005"));
     same(shop.serviceLogo(), "Af8=");
     same(shop.serviceTwice(new TwiceArgument().value(21L)), 42L);
-    same(shop.eventsAdded(0L, null).getEvents(), List.of(new AddedEntry().position(1L).value(tea)));
+    same(shop.eventsAdded(0L, null, null).getEvents(), List.of(new AddedEntry().position(1L).value(tea)));
     Payment cash =
         new Payment(
             new PaymentCash().type(PaymentCash.TypeEnum.CASH).amount(new BigDecimal("2.5")));
