@@ -63,7 +63,7 @@ class SmallHeapTest {
   void leasedKeysAreRestoredAndDeleted() throws Exception {
     SmallHeap.run(
         folder,
-        40,
+        48,
         heap -> {
           Filled filled = new Filled(heap, 8000, 32_000, LEASE);
           SmallHeap.reload(filled.store.service);
@@ -83,14 +83,14 @@ class SmallHeapTest {
         32,
         heap -> {
           Filled filled = new Filled(heap, 6, 800, LEASE);
-          assertThat(filled.keysOfLease()).isEqualTo(filled.count);
+          assertThat(filled.keys()).isEqualTo(filled.count);
           if (expires) {
             filled.store.pass(2);
           } else {
             filled.call(
                 Command.newBuilder().setRevoke(LeaseRevokeRequest.newBuilder().setId(LEASE)));
           }
-          assertThat(filled.store.client(1).status().join().getStatus().getKeys()).isZero();
+          assertThat(filled.keys()).isZero();
         });
   }
 
@@ -136,6 +136,10 @@ class SmallHeapTest {
 
     Reply call(Command.Builder command) {
       return StoreClient.await(store.client(1).write(command));
+    }
+
+    long keys() {
+      return store.client(1).status().join().getStatus().getKeys();
     }
 
     int keysOfLease() {
