@@ -58,6 +58,9 @@ final class ReplicaProcess implements SimReplica, StopSwitch {
   /** It has installed a state, and the checkers have not heard yet that this is proved. */
   private boolean tentative;
 
+  /** The ticket of the last record that it wrote before it was a full member again. */
+  private long lastOfRecovery = Long.MAX_VALUE;
+
   /**
    * @param output where what the core says goes instead of the network; null for a correct replica
    * @param views what it trusts while it has none of its own
@@ -398,8 +401,17 @@ final class ReplicaProcess implements SimReplica, StopSwitch {
         saw(new Sighting.Replies(id, replies.getKey(), replies.getValue()));
       }
     }
-    if (machine.isAmnesiac() && !machine.isOldCopy() && !replica().status().isLearner()) {
+    noteRecovered();
+  }
+
+  /** A power loss mutes it again until the decision that made it a full member is durable. */
+  private void noteRecovered() {
+    if (!machine.isAmnesiac() || machine.isOldCopy() || replica().status().isLearner()) {
+      lastOfRecovery = Long.MAX_VALUE;
+    } else if (pending.isEmpty() || pending.getFirst().ticket() > lastOfRecovery) {
       machine.recovered();
+    } else {
+      lastOfRecovery = Math.min(lastOfRecovery, pending.getLast().ticket());
     }
   }
 }

@@ -148,6 +148,11 @@ public final class ScriptedReplica {
     return node.replicaOrNull() != null && node.replicaOrNull().status().isLearner();
   }
 
+  /** Whether no more than f replicas would be faulty if this one lost its votes now. */
+  public boolean mayLoseVotes() {
+    return cluster.mayLoseVotes(id);
+  }
+
   public int pendingRequests() {
     return node.replicaOrNull() == null ? 0 : node.replicaOrNull().status().pendingRequests();
   }

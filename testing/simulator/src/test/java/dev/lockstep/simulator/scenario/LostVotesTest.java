@@ -182,6 +182,23 @@ class LostVotesTest {
     cluster.finish();
   }
 
+  /** The fault plans must know that, or they exceed f and expect progress. */
+  @Test
+  void aLearnerCountsAsFaultyUntilItsLastDecisionIsDurable() {
+    SimCluster cluster = SimCluster.withReplicas(4).window(1).start();
+    cluster.runUntil(cluster.client("alice")::hasSession);
+    cluster.replica(2).loseDisk();
+    cluster.replica(2).restart();
+
+    cluster.runUntil(() -> cluster.replica(2).count(Event.RECOVERED) == 1);
+    cluster.runFor(1_000);
+    assertThat(cluster.replica(1).mayLoseVotes()).isFalse();
+
+    cluster.runFor(100_000);
+    assertThat(cluster.replica(1).mayLoseVotes()).isTrue();
+    cluster.finish();
+  }
+
   /**
    * A learner that knows how long it must be silent is killed. What it has written down keeps it
    * silent after the restart, although its vote file now looks intact.
