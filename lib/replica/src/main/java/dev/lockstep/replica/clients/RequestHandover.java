@@ -18,8 +18,11 @@ public final class RequestHandover {
     /** On the protocol loop. */
     void onRequests(List<Incoming> requests);
 
-    /** Requests have waited so many nanoseconds in this replica. On that loop. */
+    /** Requests were so many nanoseconds on their way through this replica. On that loop. */
     default void onIntakeLag(long nanos) {}
+
+    /** A long request was left unread for so many nanoseconds. On that loop. */
+    default void onWaitedUnread(long nanos) {}
 
     /** Whether long requests should stay unread for now. Any thread. */
     default boolean hasEnoughWork() {
@@ -81,7 +84,7 @@ public final class RequestHandover {
   /** A long request has waited unread for so many nanoseconds. */
   void onWaitedUnread(long nanos) {
     if (nanos > LAG_NANOS) {
-      protocol.execute(() -> report(nanos));
+      protocol.execute(() -> core.onWaitedUnread(nanos));
     }
   }
 

@@ -346,6 +346,11 @@ public final class ProtocolLoop implements CheckpointEvents, RequestHandover.Cor
     feed(core -> core.onIntakeLag(nanos / 1000));
   }
 
+  @Override
+  public void onWaitedUnread(long nanos) {
+    feed(core -> core.onWaitedUnread(nanos / 1000));
+  }
+
   /** Requests of one turn of a client loop. */
   @Override
   public void onRequests(List<Incoming> requests) {

@@ -31,6 +31,7 @@ class ClientLaneTest {
   private final List<List<Incoming>> bundles = new ArrayList<>();
   private long now = 1;
   private long lag;
+  private long waitedUnread;
   private boolean hasEnoughWork;
   private Set<ClientId> awaited = Set.of();
   private final ClientLane lane =
@@ -47,6 +48,11 @@ class ClientLaneTest {
                 @Override
                 public void onIntakeLag(long nanos) {
                   lag = nanos;
+                }
+
+                @Override
+                public void onWaitedUnread(long nanos) {
+                  waitedUnread = nanos;
                 }
 
                 @Override
@@ -225,7 +231,8 @@ class ClientLaneTest {
     runProtocol();
 
     assertThat(alice.isRead).isTrue();
-    assertThat(lag).isEqualTo(50_000_000);
+    assertThat(waitedUnread).isEqualTo(50_000_000);
+    assertThat(lag).isZero();
   }
 
   @Test

@@ -68,7 +68,8 @@ public final class Timeouts {
   private final RecentPeak roundTrip;
   private final RecentPeak disk;
   private final RecentPeak service;
-  private final RecentPeak load;
+  private final RecentPeak intake;
+  private final RecentPeak backlog;
   private final Distances distances = new Distances();
   private long usual;
   private boolean leaderLost;
@@ -84,7 +85,8 @@ public final class Timeouts {
     roundTrip = new RecentPeak(clock, HALVED_MICROS);
     disk = new RecentPeak(clock, HALVED_MICROS);
     service = new RecentPeak(clock, HALVED_MICROS);
-    load = new RecentPeak(clock, HALVED_MICROS);
+    intake = new RecentPeak(clock, HALVED_MICROS);
+    backlog = new RecentPeak(clock, HALVED_MICROS);
     this.clock = clock;
     this.baseMicros = baseMicros;
     this.maxDoublings = maxDoublings;
@@ -103,7 +105,7 @@ public final class Timeouts {
   /** How long to wait now, in microseconds. */
   public long current() {
     long least = Math.max(base(), PER_REACH * reach());
-    return Math.min(Math.max(least, PER_ROUND * slowness()) << doublings, longest());
+    return Math.min(Math.max(least, PER_ROUND * slowness(ownDelay())) << doublings, longest());
   }
 
   /** How long to wait for the present leader, in microseconds. */
@@ -153,7 +155,7 @@ public final class Timeouts {
    * @param leastMicros where rounds are fast
    */
   public long lossAfter(long leastMicros) {
-    return Math.max(leastMicros, ROUNDS_TO_LOSS * Math.max(slowness(), reach()));
+    return Math.max(leastMicros, longestWay(ownDelay()));
   }
 
   /** The same for one peer, which may be farther away than most. */
@@ -162,14 +164,25 @@ public final class Timeouts {
         lossAfter(leastMicros), Math.min(ROUNDS_TO_LOSS * distances.roundTrip(peer), current()));
   }
 
-  /** How late this replica has lately been with its timers or its clients, in microseconds. */
-  public long ownDelay() {
-    return Math.max(slowest.micros(), load.micros());
+  /**
+   * How long a proposed request may be on its way from its client, in microseconds. The backlog
+   * does not count, because such a request is read first (trace F127).
+   */
+  public long arrivalWithin() {
+    return longestWay(Math.max(slowest.micros(), intake.micros()));
   }
 
-  private long slowness() {
+  private long longestWay(long ownDelay) {
+    return ROUNDS_TO_LOSS * Math.max(slowness(ownDelay), reach());
+  }
+
+  /** How late this replica has lately been with its timers or its clients, in microseconds. */
+  public long ownDelay() {
+    return Math.max(slowest.micros(), load());
+  }
+
+  private long slowness(long known) {
     long round = waited.micros();
-    long known = ownDelay();
     if (round <= known) {
       return known;
     }
@@ -198,24 +211,29 @@ public final class Timeouts {
     waited.add(counted(micros));
   }
 
-  /** Requests waited so long in this replica before the core got them. */
+  /** Requests were so long on their way through this replica to the core. */
   public void onIntake(long micros) {
-    load.add(counted(micros));
+    intake.add(counted(micros));
+  }
+
+  /** A long request was left unread for so long. */
+  public void onWaitedUnread(long micros) {
+    backlog.add(counted(micros));
   }
 
   /** More work waits than the group can order: the timeout is as long as slowness can make it. */
   public void onOverload() {
-    load.add(counted(Long.MAX_VALUE));
+    backlog.add(counted(Long.MAX_VALUE));
   }
 
   /** By how much its clients' load may delay a message here, in microseconds. */
   public long load() {
-    return load.micros();
+    return Math.max(intake.micros(), backlog.micros());
   }
 
   /** How long a member or a client may seem silent because of that load, in microseconds. */
   public long silenceUnderLoad() {
-    return PER_ROUND * load.micros();
+    return PER_ROUND * load();
   }
 
   /** A quorum took so long to answer a probe. */

@@ -78,8 +78,8 @@ public final class ValueFetcher implements Lacking {
     if (slot.questions.next == 0) {
       boolean bodies = slot.proposal != null || slot.decidedValueOrNull() != null;
       slot.questions.repeated = 0;
-      long pause =
-          bodies ? timeouts.lossAfter(Math.max(fetchMicros, timeouts.base()) / 4) : fetchMicros / 2;
+      long least = Math.max(fetchMicros, timeouts.base()) / 4;
+      long pause = bodies ? Math.max(least, timeouts.arrivalWithin()) : fetchMicros / 2;
       askAfter(slot, lacksUnheld(slot) ? fetchMicros / LATE_PART : pause);
       if (slot.proposal != null && slot.view.byzantine()) {
         // Not later where rounds are slow: a client that holds up deliveries makes them so.

@@ -31,6 +31,15 @@ class TimeoutsTest {
   }
 
   @Test
+  void aProposedRequestIsDelayedByTheIntakeButNotByUnreadRequests() {
+    timeouts.onWaitedUnread(100);
+    timeouts.onIntake(30);
+
+    assertThat(timeouts.load()).isEqualTo(100);
+    assertThat(timeouts.arrivalWithin()).isEqualTo(60);
+  }
+
+  @Test
   void theFirstChangeIsFree() {
     timeouts.onRegencyInstalled();
     assertThat(timeouts.current()).isEqualTo(100);

@@ -98,6 +98,20 @@ class ValueFetcherTest {
     assertThat(facts.sent).isEmpty();
   }
 
+  /** Trace F127. */
+  @Test
+  void anOverloadDoesNotPutOffTheFirstQuestion() {
+    Batch batch = new Batch(facts.emptyBatch(1, 0).header(), List.of(Parts.request(1).reference()));
+    parts.timeouts.onOverload();
+    parts.voter.onPropose(new Propose(1, 0, batch, List.of()), facts.clock.now());
+
+    pass(Parts.REQUEST_MICROS / 4);
+
+    assertThat(facts.sent(Message.Missing.class))
+        .extracting(Message.Missing::lack)
+        .contains(Lack.ASKING);
+  }
+
   @Test
   void aRequestThatWasNotKeptIsFetchedAtOnceAndBlamesNobody() {
     Request request = Parts.request(1);
