@@ -151,7 +151,8 @@ final class LoneCommittee {
     submit(work, bytes, replies);
   }
 
-  private void submit(Work work, int bytes, Consumer<Reply> replies) {
+  /** The same for a further request of the last transaction. */
+  void submit(Work work, int bytes, Consumer<Reply> replies) {
     WorkspaceOwner owner = new WorkspaceOwner();
     owner.heard();
     Header header =

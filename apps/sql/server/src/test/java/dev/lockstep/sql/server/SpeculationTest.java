@@ -3,7 +3,9 @@ package dev.lockstep.sql.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.message.SessionMessage.End;
 import dev.lockstep.sql.message.SessionMessage.Reply;
+import dev.lockstep.sql.message.SessionMessage.State;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import java.sql.SQLException;
@@ -57,6 +59,19 @@ class SpeculationTest {
     }
     replica.committee.send(LoneCommittee.query("SELECT 1"), BYTES, replies::add);
     assertThat(replies.take().result().failureOrNull()).isNull();
+  }
+
+  @Test
+  void noStatementTakesThePlaceOfATransactionsEnd() throws Exception {
+    BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
+    replica.committee.lead("SELECT 1", 100);
+    replica.service.workspaces().hold();
+    replica.committee.submit(new End(false), 100, replies::add);
+    replica.committee.submit(LoneCommittee.query("SELECT 2"), 100, replies::add);
+    replica.order(new SqlCommand.Properties());
+
+    assertThat(replies.take().state()).isEqualTo(State.GONE);
+    assertThat(replies.take().state()).isEqualTo(State.DONE);
   }
 
   @Test

@@ -40,6 +40,21 @@ class OpenExportsTest {
     }
   }
 
+  @Test
+  void allClientsTogetherHaveAtMostSixteenOpen() throws Exception {
+    try (LocalSqlCluster cluster = LocalSqlCluster.builder().size(1, 0).start()) {
+      for (int i = 0; i < 4; i++) {
+        SqlClient reader = cluster.enrol("reader");
+        for (int open = 0; open < 4; open++) {
+          beginExport(reader);
+        }
+      }
+
+      assertState("53300", () -> beginExport(cluster.client()));
+      run(cluster.client().openSession(), "SELECT 1");
+    }
+  }
+
   private static SqlSession beginExport(SqlClient client) throws SQLException {
     SqlSession session = client.openSession();
     session.setReadOnly(true);

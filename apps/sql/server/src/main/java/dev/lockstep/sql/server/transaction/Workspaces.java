@@ -26,6 +26,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -57,12 +58,15 @@ public final class Workspaces implements AutoCloseable {
   private static final long TICK_MILLIS = 20;
 
   /** Each export keeps a page and a batch of rows in the heap until its next request. */
+  private static final int EXPORTS_MAX = 16;
+
   private static final int EXPORTS_PER_CLIENT_MAX = 4;
 
   private static final StepResult TOO_MANY_EXPORTS =
       new StepResult.Failed(
           "53300",
-          "too many exports are open: at most " + EXPORTS_PER_CLIENT_MAX + " of one client");
+          "too many exports are open: at most %d, and %d of one client"
+              .formatted(EXPORTS_MAX, EXPORTS_PER_CLIENT_MAX));
 
   /** How long a request waits for commits that this replica lacks, and for its pin. */
   private static final long BEHIND_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -99,6 +103,10 @@ public final class Workspaces implements AutoCloseable {
 
     Slot(TransactionKey key) {
       this.key = key;
+    }
+
+    boolean isEnding() {
+      return task != null && task.request.work() instanceof End;
     }
   }
 
@@ -186,6 +194,9 @@ public final class Workspaces implements AutoCloseable {
     }
     if (slot == null && (ends || over.contains(key) || standing() == null || isClosed)) {
       return Reply.of(request, ends ? State.DONE : over.contains(key) ? State.GONE : State.AGAIN);
+    } else if (slot != null && slot.isEnding() && !ends) {
+      // It would run in a workspace that has left the slots, where nothing could end it.
+      return Reply.of(request, State.GONE);
     } else if (slot == null && !makesRoom(key.client())) {
       return Reply.of(request, State.DONE, 0, tooMany(), Notes.NONE);
     } else if (!ends && !budget.hasRoom(key.client(), task.bytes)) {
@@ -266,12 +277,13 @@ public final class Workspaces implements AutoCloseable {
   }
 
   private boolean hasRoomForExport(TransactionKey key) {
-    return slots.values().stream()
-            .filter(slot -> slot.isExport && !slot.key.equals(key))
-            .filter(slot -> slot.key.client().equals(key.client()))
-            .filter(slot -> slot.task == null || !(slot.task.request.work() instanceof End))
-            .count()
-        < EXPORTS_PER_CLIENT_MAX;
+    List<UUID> exporters =
+        slots.values().stream()
+            .filter(slot -> slot.isExport && !slot.isEnding() && !slot.key.equals(key))
+            .map(slot -> slot.key.client())
+            .toList();
+    return exporters.size() < EXPORTS_MAX
+        && Collections.frequency(exporters, key.client()) < EXPORTS_PER_CLIENT_MAX;
   }
 
   private void remember(TransactionKey key) {
