@@ -51,6 +51,10 @@ final class OldCopyFault {
       return;
     }
     node.machine().putBack(copy);
+    // Delayed messages would hold up the witnesses, for which rule 60 waits only a base timeout.
+    cluster.correctNodes().stream()
+        .filter(peer -> peer != node)
+        .forEach(peer -> cluster.network().reset(node.id(), peer.id()));
     world.figures().happened("old-copy-put-back");
     world.schedule(
         world.now() + PATIENCE_TIMEOUTS * world.config().cappedTimeout(),
