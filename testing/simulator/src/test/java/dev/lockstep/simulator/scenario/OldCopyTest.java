@@ -57,9 +57,10 @@ class OldCopyTest {
     cluster.finish();
   }
 
-  @Test
-  void inCrashModeItWaitsForTheMemberThatKnowsBetter() {
-    meetTheLaggardFirst(SimCluster.withReplicas(3));
+  @ParameterizedTest
+  @ValueSource(longs = {0, 2 * Scenario.TIMEOUT})
+  void inCrashModeItWaitsForTheMemberThatKnowsBetter(long connectMicros) {
+    meetTheLaggardFirst(SimCluster.withReplicas(3), connectMicros);
     assertThat(cluster.replica(2).count(Event.OLD_COPY)).isEqualTo(1);
     Scenario.serve(cluster, alice, 2);
     cluster.finish();
@@ -113,12 +114,14 @@ class OldCopyTest {
             .variant(Broken.mutant("witnesses-not-awaited"))
             .unchecked()
             .observer(new AgreementChecker());
-    assertThatThrownBy(() -> meetTheLaggardFirst(broken)).hasMessageStartingWith("I1:");
+    assertThatThrownBy(() -> meetTheLaggardFirst(broken, 0)).hasMessageStartingWith("I1:");
   }
 
-  /** Only replica 0 has seen the later votes of replica 2, and its messages take half a timeout. */
-  private void meetTheLaggardFirst(SimClusterBuilder group) {
-
+  /**
+   * Only replica 0 has seen the later votes of replica 2, and its messages come half a timeout
+   * after the first of replica 1.
+   */
+  private void meetTheLaggardFirst(SimClusterBuilder group, long connectMicros) {
     cluster = group.crashMode().start();
     alice = Scenario.client(cluster, "alice");
     final ScriptedClient bob = Scenario.client(cluster, "bob");
@@ -127,8 +130,9 @@ class OldCopyTest {
     Scenario.serve(cluster, alice, 5);
     putBack.run();
     final MessageRule slow = cluster.hold(said -> said.isFrom(0) || said.isTo(0));
-    cut.stop();
     cluster.replica(2).restart();
+    cluster.runFor(connectMicros);
+    cut.stop();
     bob.submit(KvOperation.add(8, 1));
     cluster.inject(1, 2, new Message.Stop(1));
     cluster.runFor(Scenario.TIMEOUT / 2);

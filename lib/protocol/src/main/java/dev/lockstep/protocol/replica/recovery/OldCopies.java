@@ -70,6 +70,8 @@ public final class OldCopies {
   /** Until then it waits for the evidence of all members. */
   private long unsureUntil = Long.MIN_VALUE;
 
+  private long patience;
+
   /** The listener gets the highest incarnation that was shown. */
   public OldCopies(
       int self,
@@ -102,11 +104,13 @@ public final class OldCopies {
   }
 
   /**
-   * The replica has taken up its log. It waits so many microseconds for members that are silent.
+   * The replica has taken up its log. From the first message of any peer, it waits so many
+   * microseconds for members that are silent.
    */
   public void start(long patience) {
     if (!genesis.byzantine() && rule.awaitsWitnesses()) {
-      unsureUntil = clock.now() + patience;
+      unsureUntil = Long.MAX_VALUE;
+      this.patience = patience;
     }
     remembered = Math.max(log.last(), voice.votedBefore());
   }
@@ -119,6 +123,7 @@ public final class OldCopies {
     if (clock.now() >= unsureUntil) {
       return true;
     }
+    unsureUntil = Math.min(unsureUntil, clock.now() + patience);
     peers.of(from).hasSpoken |= message instanceof Seen;
     if (voice.isLearner()
         || views.certified().members().stream()
