@@ -55,6 +55,7 @@ final class Agreement {
   private static final int CLAIMS_MAX = 4;
 
   private static final Set<String> LOCK_FAILURES = Set.of("55P03", "40P01");
+  private static final Set<String> LIMIT_CLASSES = Set.of("53", "54");
   private static final byte[] UNKNOWN = new byte[0];
 
   /**
@@ -326,18 +327,28 @@ final class Agreement {
     return isRepeated;
   }
 
+  /** Correct replicas run out of room at different times, so that is no sign of a lie. */
+  private boolean hasMetLimit(int replica) {
+    Reply reply = conversation.replyOf(replica);
+    SqlFailure failure = reply == null ? null : reply.result().failureOrNull();
+    return failure != null && LIMIT_CLASSES.stream().anyMatch(failure.sqlState()::startsWith);
+  }
+
   private Agreed outcome(List<Integer> winners, List<Integer> members) throws SQLException {
     if (winners.isEmpty()) {
       throw SqlErrors.differentEverywhere();
     }
     for (int member : members) {
-      if (!winners.contains(member)) {
+      if (winners.contains(member) || hasMetLimit(winners.getFirst())) {
+        continue;
+      }
+      if (!hasMetLimit(member)) {
         route
             .client()
             .onDissent(
                 "a statement had another result at replica " + member + " than at " + winners);
-        placement.shun(member);
       }
+      placement.shun(member);
     }
     Map<Integer, Endorsement> endorsements = new HashMap<>();
     for (int winner : winners.subList(0, placement.size())) {

@@ -65,7 +65,7 @@ public final class Workspaces implements AutoCloseable {
   private static final StepResult TOO_MANY_EXPORTS =
       new StepResult.Failed(
           "53300",
-          "too many exports are open: at most %d, and %d of one client"
+          "too many exports are open: at most %d, and %d of one client; try again later"
               .formatted(EXPORTS_MAX, EXPORTS_PER_CLIENT_MAX));
 
   /** How long a request waits for commits that this replica lacks, and for its pin. */
