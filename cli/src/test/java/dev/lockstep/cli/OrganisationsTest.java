@@ -234,6 +234,16 @@ class OrganisationsTest extends GroupTest {
   }
 
   @Test
+  void aFounderGetsAllPowerOverOrganisationsOnlyByAskingForIt() {
+    List<String> files = new ArrayList<>();
+    OWNERS.forEach(name -> files.add(keygenOf(name, files.size())));
+    String init = "init @acme --join " + String.join(",", files);
+
+    assertThat(group.refused(init)).contains("--managers members", "--managers single");
+    assertThat(group.ok(init + " --managers single")).contains("changes the group");
+  }
+
+  @Test
   void fourOrganisationsDecideThroughTheGroup() throws IOException {
     found(" --signed");
     group.ok("client-cert @hooli heidi --role writer");

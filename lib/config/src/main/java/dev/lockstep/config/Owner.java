@@ -72,6 +72,11 @@ public record Owner(
     return organisation == null ? defaultName(replica.id()) : organisation;
   }
 
+  /** Whether its organisation has another name than the {@link #defaultName}. */
+  public boolean hasChosenName() {
+    return !name().equals(defaultName(replica.id()));
+  }
+
   /** Where the manager key of a replica's owner is, outside the folder that goes to a server. */
   public static Path folder(Path clusterFolder, int replica) {
     return clusterFolder.resolve("manager-" + replica);

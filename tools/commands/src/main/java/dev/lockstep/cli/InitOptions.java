@@ -64,7 +64,7 @@ public final class InitOptions extends PlacementOptions {
       defaultValue = "single",
       description =
           "Who may change the group. single: one new key; members: all but F of the owners of the"
-              + " replicas in --join (default: ${DEFAULT-VALUE}).")
+              + " replicas in --join (default: ${DEFAULT-VALUE}). Required if those name several organisations.")
   private Managers managers = Managers.SINGLE;
 
   @Option(
@@ -157,6 +157,12 @@ public final class InitOptions extends PlacementOptions {
     List<Owner> owners = owners();
     if (ownersManage() && owners.size() < 2) {
       throw bad("--managers members needs --join with the files of at least 2 replicas");
+    }
+    if (!spec.commandLine().getParseResult().hasMatchedOption("--managers")
+        && owners.stream().filter(Owner::hasChosenName).map(Owner::name).distinct().count() > 1) {
+      throw bad(
+          "the files name several organisations; add '--managers members' to let them decide"
+              + " together, or '--managers single' to give all power to one new key");
     }
     if (!admins.isEmpty() && !ownersManage()) {
       throw bad("--admin needs --managers members; a single owner may give every role");
