@@ -300,7 +300,6 @@
                   <includes>META-INF/**/*LICENSE*,META-INF/**/*NOTICE*</includes>
                   <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
                   <outputDirectory>${project.build.directory}/licenses</outputDirectory>
-                  <silent>true</silent>
                 </configuration>
               </execution>
             </executions>

@@ -250,7 +250,7 @@ class OrganisationsTest extends GroupTest {
     group.ok("client-cert @globex gus --role writer");
     group.ok("kv put @hooli/client-heidi a 1");
     assertThat(group.refused("client-cert @hooli boss --role admin"))
-        .contains("lockstep organisation DIR hooli --roles");
+        .contains("[monitor, reader, writer]", "lockstep organisation DIR hooli --roles");
     assertThat(group.refused("grant @hooli everybody all")).contains("--propose");
 
     group.ok("grant @hooli everybody all --propose");

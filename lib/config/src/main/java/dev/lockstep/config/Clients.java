@@ -123,10 +123,11 @@ public final class Clients {
     for (String role : roles) {
       if (owner != null && !owner.mayGive(role)) {
         throw new ConfigException(
-            "%s may not give the role %s; the managers allow that with 'lockstep organisation DIR %s --roles %s'"
+            "%s may not give the role %s (its roles: %s); the managers allow that with 'lockstep organisation DIR %s --roles %s'"
                 .formatted(
                     owner.name(),
                     role,
+                    owner.roles(),
                     owner.name(),
                     String.join(
                         ",",

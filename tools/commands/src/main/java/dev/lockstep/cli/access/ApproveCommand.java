@@ -66,7 +66,7 @@ public final class ApproveCommand implements Callable<Integer> {
                   new CommandFailure(
                       "proposal "
                           + number
-                          + " is not open: it was carried out or withdrawn, or it has lapsed; see 'lockstep proposals'"));
+                          + " is not open; 'lockstep proposals' lists those that are"));
       show(proposal, out);
       List<ManagerKey> keys = directory.managerKeys().stream().filter(proposal::takes).toList();
       if (keys.isEmpty()) {
