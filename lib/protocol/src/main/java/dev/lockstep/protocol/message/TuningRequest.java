@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public record TuningRequest(List<Integer> weights, int leader, List<LatencyReport> reports) {
-  /** The first byte, which is no version of a {@link ViewChange}. */
+  /** The first byte, which is no version of a {@code ViewChange}. */
   private static final int KIND = 0;
 
   private static final int REPORT_BYTES_LEAST = 40;

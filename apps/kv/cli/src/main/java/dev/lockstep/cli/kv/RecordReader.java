@@ -12,7 +12,7 @@ interface RecordReader<T> {
    * Reads the text to its end, or until the sink declines.
    *
    * @return remarks on what was assumed about the file
-   * @throws BadRecordException at the first record that is not well-formed
+   * @throws IOException at the first record that is not well-formed
    */
   List<String> read(InputText text, RecordType.Sink<T> sink)
       throws IOException, InterruptedException;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  * A group's place in a store.
  *
  * @param name empty until the group has joined a store
- * @param generation the {@link Trust#prefix} for which the group's map is valid. A restore changes
+ * @param generation the {@code Trust.prefix} for which the group's map is valid. A restore changes
  *     the prefix but not this copy, and so clients notice that the map is outdated
  * @param serial how many approved commands the group has executed
  * @param mover the client that may plan and seal

@@ -126,7 +126,7 @@ final class Link {
   }
 
   /**
-   * Like {@link #next}, but it throws {@link SocketTimeoutException} if no message begins within so
+   * Like {@link #next}, but it throws {@code SocketTimeoutException} if no message begins within so
    * long.
    */
   FrontendMessage nextWithin(int millis) throws IOException, SQLException {

@@ -36,7 +36,7 @@ public final class DefinitionRules {
    * @param probes see {@code EngineControl#probe}
    */
   public record Definition(String sql, List<String> probes, List<Obstacle> obstacles) {
-    /** See {@link EngineControl.Change#isLocal}. */
+    /** See {@code EngineControl.Change#isLocal}. */
     public boolean isLocal() throws RefusedSql {
       Tokens tokens = Tokens.of(sql);
       boolean onRelations =
@@ -67,7 +67,7 @@ public final class DefinitionRules {
   /**
    * Rules for one state of the schema.
    *
-   * @param placedByOid see {@link EngineControl#placedByOid}
+   * @param placedByOid see {@code EngineControl#placedByOid}
    */
   DefinitionRules(
       Names names,
